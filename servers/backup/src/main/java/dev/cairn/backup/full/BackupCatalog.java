@@ -9,6 +9,7 @@ import dev.cairn.backup.storage.StorageException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 
@@ -48,20 +49,26 @@ public final class BackupCatalog {
   ///
   /// @param opener opens the storage at a relative path
   public static List<Entry> list(Function<String, ExternalStorage> opener) {
+    return pathsWith(opener, Set.of(FullManifest.NAME, ProgressFile.NAME)).stream()
+        .map(path -> describe(path, opener))
+        .toList();
+  }
+
+  /// The directories within the depth limit that hold one of `files`, in order.
+  public static Set<String> pathsWith(Function<String, ExternalStorage> opener, Set<String> files) {
     var paths = new TreeSet<String>();
     try (var root = opener.apply("")) {
       root.forEachName(
           "",
           name -> {
             int slash = name.lastIndexOf('/');
-            var file = name.substring(slash + 1);
-            if ((file.equals(FullManifest.NAME) || file.equals(ProgressFile.NAME))
+            if (files.contains(name.substring(slash + 1))
                 && name.chars().filter(c -> c == '/').count() <= DEPTH_MAX) {
               paths.add(name.substring(0, Math.max(0, slash)));
             }
           });
     }
-    return paths.stream().map(path -> describe(path, opener)).toList();
+    return paths;
   }
 
   /// Returns the backup at `path`, which `opener` opens.

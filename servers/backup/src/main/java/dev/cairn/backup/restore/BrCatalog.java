@@ -2,21 +2,19 @@ package dev.cairn.backup.restore;
 
 import dev.cairn.backup.br.BrCipher;
 import dev.cairn.backup.format.BackupTotals;
+import dev.cairn.backup.full.BackupCatalog;
 import dev.cairn.backup.full.BackupCatalog.Entry;
 import dev.cairn.backup.full.BackupCatalog.State;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /// Finds BR's backups, other than log backups, in a storage location and up to two directories
 /// below it.
 public final class BrCatalog {
-  private static final int DEPTH_MAX = 2;
-
   /// One backup.
   ///
   /// @param format see [BrCatalog#formatOf]; only `br` if the manifest is missing or unreadable
@@ -28,20 +26,7 @@ public final class BrCatalog {
   ///
   /// @param opener opens the storage at a relative path
   public static List<Found> list(Function<String, ExternalStorage> opener, BrCipher cipher) {
-    var paths = new TreeSet<String>();
-    try (var root = opener.apply("")) {
-      root.forEachName(
-          "",
-          name -> {
-            int slash = name.lastIndexOf('/');
-            var file = name.substring(slash + 1);
-            if ((file.equals(BrMeta.NAME) || file.equals(BrMeta.LOCK_NAME))
-                && name.chars().filter(c -> c == '/').count() <= DEPTH_MAX) {
-              paths.add(name.substring(0, Math.max(0, slash)));
-            }
-          });
-    }
-    return paths.stream()
+    return BackupCatalog.pathsWith(opener, Set.of(BrMeta.NAME, BrMeta.LOCK_NAME)).stream()
         .<Found>mapMulti((path, backups) -> {
           var found = describe(path, opener, cipher);
           if (found != null) {

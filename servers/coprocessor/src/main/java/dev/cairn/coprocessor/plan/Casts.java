@@ -7,7 +7,6 @@ import dev.cairn.coprocessor.expression.Call;
 import dev.cairn.coprocessor.expression.Coercion;
 import dev.cairn.coprocessor.expression.Expression;
 import dev.cairn.coprocessor.function.Functions;
-import dev.cairn.coprocessor.type.EvalType;
 import dev.cairn.coprocessor.type.SqlType;
 import dev.cairn.coprocessor.type.TypeCode;
 import java.util.Arrays;
@@ -32,25 +31,12 @@ final class Casts {
     if (from == target.evalType() || expression.type().code() == TypeCode.NULL) {
       return Objects.requireNonNull(Coercion.to(target.evalType(), expression, context));
     }
-    var name = "Cast" + name(from) + "As" + name(target.evalType());
+    var name = "Cast" + from.signatureName() + "As" + target.evalType().signatureName();
     var signature = SIGNATURES.get(name);
     if (signature == null) {
       throw RequestException.unsupported("function " + name);
     }
     return Functions.TABLE.compile(
         new Call(signature, target, List.of(expression), ByteString.EMPTY, context));
-  }
-
-  private static String name(EvalType type) {
-    return switch (type) {
-      case INT -> "Int";
-      case REAL -> "Real";
-      case DECIMAL -> "Decimal";
-      case STRING -> "String";
-      case DATETIME -> "Time";
-      case DURATION -> "Duration";
-      case JSON -> "Json";
-      case VECTOR -> "VectorFloat32";
-    };
   }
 }

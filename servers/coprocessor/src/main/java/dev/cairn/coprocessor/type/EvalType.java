@@ -17,6 +17,20 @@ public enum EvalType {
   /// Bytes: the number of elements, then the 32-bit floats, all little-endian.
   VECTOR;
 
+  /// The type's part in the name of a function signature, as in `CastIntAsTime`.
+  public String signatureName() {
+    return switch (this) {
+      case INT -> "Int";
+      case REAL -> "Real";
+      case DECIMAL -> "Decimal";
+      case STRING -> "String";
+      case DATETIME -> "Time";
+      case DURATION -> "Duration";
+      case JSON -> "Json";
+      case VECTOR -> "VectorFloat32";
+    };
+  }
+
   /// Whether a value is an array of bytes.
   public boolean isBytes() {
     return this == STRING || this == JSON || this == VECTOR;

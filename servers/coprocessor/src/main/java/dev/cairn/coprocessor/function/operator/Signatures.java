@@ -8,19 +8,6 @@ final class Signatures {
   private Signatures() {}
 
   static ScalarFuncSig of(String prefix, EvalType type) {
-    return ScalarFuncSig.valueOf(prefix + nameOf(type));
-  }
-
-  static String nameOf(EvalType type) {
-    return switch (type) {
-      case INT -> "Int";
-      case REAL -> "Real";
-      case DECIMAL -> "Decimal";
-      case STRING -> "String";
-      case DATETIME -> "Time";
-      case DURATION -> "Duration";
-      case JSON -> "Json";
-      case VECTOR -> "VectorFloat32";
-    };
+    return ScalarFuncSig.valueOf(prefix + type.signatureName());
   }
 }

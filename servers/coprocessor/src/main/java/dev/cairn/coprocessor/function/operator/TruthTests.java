@@ -77,7 +77,7 @@ public final class TruthTests {
       FunctionTable table, String name, EvalType type, String suffix, ScalarFunction function) {
     table.add(
         name,
-        ScalarFuncSig.valueOf(Signatures.nameOf(type) + suffix),
+        ScalarFuncSig.valueOf(type.signatureName() + suffix),
         call -> function.compile(call.expect(INT, type)));
   }
 }
