@@ -9,7 +9,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} Regions have lost their quorum and reject all requests"
-          action: "Restart their stores; `cairn ctl region` lists them. If the stores are lost for good, see `cairn ctl unsafe-recovery` in operations.md."
+          action: "Restart their stores; `cairn ctl region` lists them. If the stores are lost for good, see `cairn ctl unsafe-recovery` in recovery.md."
       - alert: NoPdLeads
         expr: (sum(etcd_server_is_leader{job=~"cairn.*"}) or vector(0)) < 1
         for: 30s
@@ -85,14 +85,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} fails {{ $value | humanize }} requests per second with {{ $labels.reason }}"
-          action: "See Failed requests in operations.md. The audit log names callers that are denied."
+          action: "See Failed requests in monitoring.md. The audit log names callers that are denied."
       - alert: SheddingLoad
         expr: rate(cairn_shed_requests_total[2m]) > 0.1
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} is overloaded and sheds {{ $value | humanize }} requests per second; bottleneck: {{ $labels.bottleneck }}"
-          action: "Reduce the load, or add what the bottleneck names. See Shed load in operations.md."
+          action: "Reduce the load, or add what the bottleneck names. See Shed load in monitoring.md."
       - alert: LockBlocksOthers
         expr: cairn_lock_blocking_seconds > 60
         labels: {severity: warning}
