@@ -154,7 +154,8 @@ public final class MultiRaft<C, R> implements AutoCloseable {
         persist,
         diskReader::execute,
         config.tick(),
-        config.hibernateTicks());
+        config.hibernateTicks(),
+        config.settings());
   }
 
   private PollerThread<C, R> pollerOf(long group) {

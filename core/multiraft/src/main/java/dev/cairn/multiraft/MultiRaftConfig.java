@@ -1,5 +1,6 @@
 package dev.cairn.multiraft;
 
+import dev.cairn.base.config.Settings;
 import dev.cairn.multiraft.group.PacingPolicy;
 import dev.cairn.raft.RaftConfig;
 import java.time.Duration;
@@ -19,4 +20,5 @@ public record MultiRaftConfig(
     RaftConfig raft,
     int hibernateTicks,
     int mailboxCapacity,
-    PacingPolicy pacing) {}
+    PacingPolicy pacing,
+    Settings settings) {}

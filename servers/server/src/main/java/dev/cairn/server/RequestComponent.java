@@ -1,5 +1,6 @@
 package dev.cairn.server;
 
+import dev.cairn.base.config.Settings;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.env.QueueLoad;
 import dev.cairn.engine.replicated.DiskUsage;
@@ -85,6 +86,7 @@ final class RequestComponent {
         context.env(),
         context.unwatchedEnv(),
         config.storage().dataDir(),
+        Settings.of(context.settings()::get),
         context.memory(),
         context.metrics(),
         context.gate(),

@@ -13,7 +13,8 @@ import dev.cairn.server.feature.quota.QuotaExtension;
 import dev.cairn.server.feature.records.RecordsService;
 import java.util.List;
 
-/// The one list of a store's extensions. It gives each its settings.
+/// The one list of a store's extensions. It gives them the keys of released records; they read
+/// their own records from `StoreContext.settings`.
 final class StoreExtensions {
   private StoreExtensions() {}
 
@@ -26,8 +27,8 @@ final class StoreExtensions {
         (context, paths) ->
             new BackupExtension(
                 context, paths, () -> settings.get().logBackup().limits(context.memory())),
-        (context, _) -> new FeedExtension(context, config.extension().changeFeed()),
-        (context, paths) -> new ImportExtension(context, paths, config.extension().import_()),
+        (context, _) -> new FeedExtension(context),
+        ImportExtension::new,
         (context, paths) ->
             new FunctionExtension(context, paths, config.readpool().maxThreadCount()),
         (context, _) -> new QuotaExtension(context),

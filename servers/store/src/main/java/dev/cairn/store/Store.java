@@ -233,6 +233,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     return new PeerServices(
         id,
         config.peer(),
+        config.multiRaft().settings(),
         deps.env().clock(),
         deps.engine(),
         deps.log(),

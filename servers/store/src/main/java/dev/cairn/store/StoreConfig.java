@@ -46,41 +46,4 @@ public record StoreConfig(
     Supplier<LoadSplitLimits> load,
     DiskMonitorConfig disks,
     Supplier<SemiSyncConfig> semiSync,
-    long capacityBytes) {
-
-  /// A store that may use its whole disk.
-  public StoreConfig(
-      Path dataDir,
-      MultiRaftConfig multiRaft,
-      PeerConfig peer,
-      int readThreads,
-      int readQueueMax,
-      Duration storeHeartbeat,
-      Duration flush,
-      int snapshotSendsMax,
-      long backlogBytesMax,
-      Supplier<FlowLimits> flow,
-      LongSupplier reserveBytes,
-      long raftLogBytesMax,
-      Supplier<LoadSplitLimits> load,
-      DiskMonitorConfig disks,
-      Supplier<SemiSyncConfig> semiSync) {
-    this(
-        dataDir,
-        multiRaft,
-        peer,
-        readThreads,
-        readQueueMax,
-        storeHeartbeat,
-        flush,
-        snapshotSendsMax,
-        backlogBytesMax,
-        flow,
-        reserveBytes,
-        raftLogBytesMax,
-        load,
-        disks,
-        semiSync,
-        0);
-  }
-}
+    long capacityBytes) {}

@@ -27,6 +27,8 @@ final class ConfigTable {
   /// A code span, which is kept, or a link to a type, which loses its brackets.
   private static final Pattern CODE_OR_LINK = Pattern.compile("(`[^`]*`)|\\[([\\w.#]+)]");
 
+  private static final Pattern MODULE = Pattern.compile("<module>([^<]+)</module>");
+
   private final Map<String, Object> defaults;
   private final Class<?> type;
   private final UnaryOperator<String> online;
@@ -139,8 +141,10 @@ final class ConfigTable {
   private static String source(Class<?> type) {
     var file = type.getNestHost().getName().replace('.', '/') + ".java";
     return read(
-        Stream.of("core/base", "core/engine", "apps/cli", "servers/pd", "servers/server")
-            .map(module -> Path.of("../..", module, "src/main/java", file))
+        MODULE
+            .matcher(read(Path.of("../../pom.xml")))
+            .results()
+            .map(module -> Path.of("../..", module.group(1), "src/main/java", file))
             .filter(Files::exists)
             .findFirst()
             .orElseThrow(() -> new AssertionError("no source file for " + type.getName())));

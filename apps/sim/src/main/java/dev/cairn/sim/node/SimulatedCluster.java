@@ -1,5 +1,6 @@
 package dev.cairn.sim.node;
 
+import dev.cairn.base.config.Settings;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.engine.raftlog.segment.SegmentRaftLogConfig;
 import dev.cairn.engine.replicated.GcSafePoints;
@@ -143,7 +144,8 @@ public final class SimulatedCluster {
         raft,
         random.nextBoolean(0.3) ? 0 : 5 + random.nextInt(30),
         4096,
-        pollers == 1 && workers == 1 ? ALWAYS_PAUSE : PacingPolicy.NEVER);
+        pollers == 1 && workers == 1 ? ALWAYS_PAUSE : PacingPolicy.NEVER,
+        Settings.DEFAULTS);
   }
 
   StoreConfig storeConfig(Path home, int machine, RaftTimers timers) {
@@ -180,7 +182,8 @@ public final class SimulatedCluster {
         topology.raftLogBytesMax(),
         () -> LoadSplitLimits.DEFAULT,
         new DiskMonitorConfig(home.resolve("raft"), home, () -> DiskThresholds.DEFAULT),
-        () -> replication);
+        () -> replication,
+        0);
   }
 
   /// The run's common settings with a store's own timers.
@@ -204,7 +207,8 @@ public final class SimulatedCluster {
         raft,
         multiRaft.hibernateTicks(),
         multiRaft.mailboxCapacity(),
-        multiRaft.pacing());
+        multiRaft.pacing(),
+        multiRaft.settings());
   }
 
   /// Makes every store and PD member draw its Raft timers at each start. Call it before [#start].

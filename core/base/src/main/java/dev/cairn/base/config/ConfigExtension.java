@@ -6,10 +6,11 @@ package dev.cairn.base.config;
 /// extension is not a public API, and can. Files and flags do not show the difference: the
 /// extension's keys are in its owner's table, and tables of the same name are merged.
 ///
-/// This adds the key `raftstore.idle-timeout`:
+/// An extension may contain others, so that each package can add to the same table. As a component
+/// of any name, this adds the key `raftstore.idle-timeout`:
 ///
 /// ```java
-/// public record StoreConfigExtension(Raftstore raftstore) implements ConfigExtension {
+/// public record IdleSettings(Raftstore raftstore) implements ConfigExtension {
 ///   public record Raftstore(@Default("10s") Duration idleTimeout) {}
 /// }
 /// ```

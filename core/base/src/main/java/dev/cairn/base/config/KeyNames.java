@@ -1,8 +1,9 @@
 package dev.cairn.base.config;
 
-import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /// Maps record components to configuration keys and suggests corrections for unknown keys.
@@ -25,21 +26,29 @@ public final class KeyNames {
 
   /// All dotted keys of a configuration, such as `server.addr`, including the table names.
   static List<String> all(Class<?> type) {
-    var keys = new ArrayList<String>();
-    collect(type, "", keys);
+    return List.copyOf(onlineEffects(type).keySet());
+  }
+
+  /// What [Online] declares for each of those keys.
+  public static Map<String, Online.Effect> onlineEffects(Class<?> type) {
+    var keys = new LinkedHashMap<String, Online.Effect>();
+    collect(type, "", Online.Effect.AFTER_RESTART, keys);
     return keys;
   }
 
-  private static void collect(Class<?> type, String prefix, List<String> keys) {
+  private static void collect(
+      Class<?> type, String prefix, Online.Effect ofTable, Map<String, Online.Effect> keys) {
     for (var component : type.getRecordComponents()) {
+      var declared = component.getAnnotation(Online.class);
+      var effect = declared == null ? ofTable : declared.value();
       if (ConfigExtension.class.isAssignableFrom(component.getType())) {
-        collect(component.getType(), prefix, keys);
+        collect(component.getType(), prefix, effect, keys);
         continue;
       }
       var key = prefix + kebab(component.getName());
-      keys.add(key);
+      keys.put(key, effect);
       if (isTable(component.getType())) {
-        collect(component.getType(), key + ".", keys);
+        collect(component.getType(), key + ".", effect, keys);
       }
     }
   }

@@ -1,11 +1,15 @@
 package dev.cairn.base.config;
 
+import static dev.cairn.base.config.Online.Effect.AFTER_RESTART;
+import static dev.cairn.base.config.Online.Effect.AT_ONCE;
+import static dev.cairn.base.config.Online.Effect.NEVER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 /// Declared defaults, copies and extensions.
@@ -84,6 +88,27 @@ final class ConfigRecordsTest {
     assertThat(ConfigText.toJson(CHANGED))
         .isEqualTo(
             "{\"name\":\"a\",\"pool\":{\"threads\":3,\"tasks\":8,\"memory\":\"2MiB\"},\"verbose\":true}");
+  }
+
+  @Test
+  void aKeyChangesOnlineAsItOrItsTableDeclares() {
+    record Table(int plain, @Online(AT_ONCE) int own) {}
+    record Declared(Table first, @Online(NEVER) Table second) {}
+    assertThat(KeyNames.onlineEffects(Declared.class))
+        .containsEntry("first.plain", AFTER_RESTART)
+        .containsEntry("second.plain", NEVER)
+        .containsEntry("second.own", AT_ONCE);
+  }
+
+  @Test
+  void aPackageReadsTheCurrentVersionOfItsRecord() {
+    var config = new AtomicReference<>(DEFAULT);
+    var settings = Settings.of(config::get);
+    assertThat(settings.get(PoolMemory.class)).isEqualTo(Settings.DEFAULTS.get(PoolMemory.class));
+    config.set(CHANGED);
+    assertThat(settings.get(PoolMemory.class).memory()).isEqualTo(ByteSize.ofMib(2));
+    assertThatThrownBy(() -> settings.get(LogFileConfig.class))
+        .hasMessageContaining("LogFileConfig must be named exactly once");
   }
 
   @Test

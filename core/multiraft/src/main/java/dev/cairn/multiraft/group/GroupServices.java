@@ -1,5 +1,6 @@
 package dev.cairn.multiraft.group;
 
+import dev.cairn.base.config.Settings;
 import dev.cairn.base.env.Clock;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.multiraft.apply.ApplyWorker;
@@ -27,4 +28,5 @@ public record GroupServices(
     Consumer<PersistRequest> persist,
     Consumer<Runnable> diskReader,
     Duration tick,
-    int hibernateTicks) {}
+    int hibernateTicks,
+    Settings settings) {}

@@ -1,5 +1,6 @@
 package dev.cairn.multiraft.group;
 
+import dev.cairn.base.config.Settings;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.testing.ManualLoop;
 import dev.cairn.engine.memory.MemoryEngine;
@@ -95,7 +96,8 @@ final class FakeFollower {
             persist,
             Runnable::run,
             Duration.ofMillis(250),
-            20);
+            20,
+            Settings.DEFAULTS);
     var start = new Group.Start(3, self, Configuration.ofVoters(1, 2, 4), RaftConfig.INITIAL_INDEX);
     var config = new RaftConfig(10, 2, 1 << 20, 256, 64L << 20, 8L << 20, true, true, false);
     var logic = fake(Logic.class, results);

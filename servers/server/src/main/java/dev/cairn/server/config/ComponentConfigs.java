@@ -1,6 +1,7 @@
 package dev.cairn.server.config;
 
 import dev.cairn.base.config.ByteSize;
+import dev.cairn.base.config.Settings;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
@@ -150,7 +151,7 @@ public final class ComponentConfigs {
     var raftstore = config.raftstore();
     return new StoreConfig(
         config.storage().dataDir(),
-        multiRaft(config),
+        multiRaft(config, Settings.of(settings)),
         peer(settings),
         config.readpool().maxThreadCount(),
         config.readpool().maxTasks(),
@@ -177,7 +178,7 @@ public final class ComponentConfigs {
         store -> settings.get().replication().bandwidthTo(store),
         replication.retryInterval(),
         replication.maxRetryInterval(),
-        !settings.get().extension().server().grpcCompressionType().equals("none"));
+        Settings.of(settings));
   }
 
   public static RawRules rawRules(StoreServerConfig config, MemoryPlan memory, Clock clock) {
@@ -232,7 +233,7 @@ public final class ComponentConfigs {
         : FlowLimits.OFF;
   }
 
-  private static MultiRaftConfig multiRaft(StoreServerConfig config) {
+  private static MultiRaftConfig multiRaft(StoreServerConfig config, Settings settings) {
     var raftstore = config.raftstore();
     var raft =
         new RaftConfig(
@@ -252,7 +253,8 @@ public final class ComponentConfigs {
         raft,
         raftstore.hibernateRegions() ? 2 * raftstore.raftElectionTimeoutTicks() : 0,
         raftstore.notifyCapacity(),
-        new PacingPolicy.Adaptive(config.extension().raftstore().proposalPauseMax()));
+        new PacingPolicy.Adaptive(config.extension().raftstore().proposalPauseMax()),
+        settings);
   }
 
   private static SplitLimits splitLimits(StoreServerConfig config) {

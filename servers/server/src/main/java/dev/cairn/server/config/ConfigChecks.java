@@ -16,7 +16,7 @@ final class ConfigChecks {
 
   private ConfigChecks() {}
 
-  static void requireAtLeastOne(String key, int value) {
+  static void requireAtLeastOne(String key, long value) {
     if (value < 1) {
       throw new IllegalArgumentException(key + " must be at least 1, not " + value);
     }
@@ -102,12 +102,6 @@ final class ConfigChecks {
     }
   }
 
-  static void checkRegionSplitKeys(long regionSplitKeys) {
-    if (regionSplitKeys < 1) {
-      throw new IllegalArgumentException("region-split-keys must be at least 1");
-    }
-  }
-
   static void checkRegionMaxSize(ByteSize regionMaxSize, ByteSize regionSplitSize) {
     if (regionMaxSize.bytes() != 0 && regionMaxSize.bytes() < regionSplitSize.bytes()) {
       throw new IllegalArgumentException("region-max-size must not be below region-split-size");
@@ -117,12 +111,6 @@ final class ConfigChecks {
   static void checkRegionMaxKeys(long regionMaxKeys, long regionSplitKeys) {
     if (regionMaxKeys != 0 && regionMaxKeys < regionSplitKeys) {
       throw new IllegalArgumentException("region-max-keys must not be below region-split-keys");
-    }
-  }
-
-  static void checkQpsThreshold(long qpsThreshold) {
-    if (qpsThreshold < 1) {
-      throw new IllegalArgumentException("qps-threshold must be at least 1");
     }
   }
 

@@ -1,8 +1,11 @@
 package dev.cairn.server.config;
 
+import static dev.cairn.base.config.Online.Effect.AT_ONCE;
+
 import dev.cairn.base.config.ByteSize;
 import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.config.Default;
+import dev.cairn.base.config.Online;
 import dev.cairn.store.health.DiskThresholds;
 import java.time.Duration;
 
@@ -18,12 +21,12 @@ import java.time.Duration;
 ///   the scrub off.
 /// @param scrubInterval Least time between the starts of two scrub passes. At least 1s.
 public record DiskSettings(
-    @Default("100ms") Duration slowThreshold,
-    @Default("1s") Duration hangThreshold,
-    @Default("true") boolean evictLeaders,
+    @Default("100ms") @Online(AT_ONCE) Duration slowThreshold,
+    @Default("1s") @Online(AT_ONCE) Duration hangThreshold,
+    @Default("true") @Online(AT_ONCE) boolean evictLeaders,
     @Default("48") int readThreads,
-    @Default("8MiB") ByteSize scrubBytesPerSec,
-    @Default("1d") Duration scrubInterval) {
+    @Default("8MiB") @Online(AT_ONCE) ByteSize scrubBytesPerSec,
+    @Default("1d") @Online(AT_ONCE) Duration scrubInterval) {
   private static final int READ_THREADS_MAX = 1024;
 
   /// Suits SSDs and cloud volumes.

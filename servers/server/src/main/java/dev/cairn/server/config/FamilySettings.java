@@ -1,8 +1,11 @@
 package dev.cairn.server.config;
 
+import static dev.cairn.base.config.Online.Effect.AT_ONCE;
+
 import dev.cairn.base.config.ByteSize;
 import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.config.Default;
+import dev.cairn.base.config.Online;
 import dev.cairn.engine.rocks.Compression;
 import dev.cairn.engine.rocks.FamilyTuning;
 import java.util.List;
@@ -25,10 +28,10 @@ public record FamilySettings(
     @Default("no,no,lz4") List<String> compressionPerLevel,
     @Default("disable") String bottommostLevelCompression,
     @Default("10") int bloomFilterBitsPerKey,
-    @Default("0B") ByteSize writeBufferSize,
-    @Default("32MiB") ByteSize targetFileSizeBase,
-    @Default("0B") ByteSize maxBytesForLevelBase,
-    @Default("4") int level0FileNumCompactionTrigger) {
+    @Default("0B") @Online(AT_ONCE) ByteSize writeBufferSize,
+    @Default("32MiB") @Online(AT_ONCE) ByteSize targetFileSizeBase,
+    @Default("0B") @Online(AT_ONCE) ByteSize maxBytesForLevelBase,
+    @Default("4") @Online(AT_ONCE) int level0FileNumCompactionTrigger) {
   private static final String DISABLE = "disable";
 
   public static final FamilySettings DEFAULT = ConfigRecords.defaults(FamilySettings.class);

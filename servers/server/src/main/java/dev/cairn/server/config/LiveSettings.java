@@ -4,6 +4,8 @@ import dev.cairn.base.config.ByteSize;
 import dev.cairn.base.config.ConfigBinder;
 import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.config.ConfigText;
+import dev.cairn.base.config.KeyNames;
+import dev.cairn.base.config.Online.Effect;
 import dev.cairn.base.env.Disk;
 import dev.cairn.base.env.LineFile;
 import dev.cairn.base.error.CairnException;
@@ -23,75 +25,9 @@ import org.jspecify.annotations.Nullable;
 /// are kept in the file `SETTINGS` of the data directory and override the configuration of later
 /// starts.
 ///
-/// Some changes take effect at once, most at the next start. Addresses, directories and the data
-/// format cannot be changed online, because a mistake there could keep the store from starting.
-/// Thread-safe.
+/// Each key declares with [dev.cairn.base.config.Online] when its change takes effect. Thread-safe.
 public final class LiveSettings {
   private static final String FILE = "SETTINGS";
-
-  /// Prefixes of the keys that take effect at once. Their users call [#get] each time, or
-  /// [#follow].
-  private static final List<String> ONLINE_PREFIXES =
-      List.of(
-          "slow-log-threshold",
-          "log.level",
-          "security.redact-info-log",
-          "tracing.sample-ratio",
-          "storage.reserve-space",
-          "rocksdb.max-background-jobs",
-          "storage.flow-control.l0-",
-          "storage.flow-control.soft-",
-          "storage.flow-control.hard-",
-          "server.snap-io-max-bytes-per-sec",
-          "server.shutdown-wait",
-          "coprocessor.region-split-",
-          "coprocessor.region-max-",
-          "coprocessor.batch-split-limit",
-          "raftstore.split-region-check-tick-interval",
-          "raftstore.region-size-refresh-interval",
-          "raftstore.region-split-check-diff",
-          "split.",
-          "disk.slow-threshold",
-          "disk.hang-threshold",
-          "disk.evict-leaders",
-          "disk.scrub-bytes-per-sec",
-          "disk.scrub-interval",
-          "log-backup.",
-          "replication.max-bandwidth",
-          "replication.mode",
-          "replication.semi-sync-timeout");
-
-  /// Keys of every column family that take effect at once.
-  private static final List<String> ONLINE_FAMILY_SUFFIXES =
-      List.of(
-          "cf.write-buffer-size",
-          "cf.target-file-size-base",
-          "cf.max-bytes-for-level-base",
-          "cf.level0-file-num-compaction-trigger");
-
-  /// These take effect at once if RocksDB can be resized on this platform.
-  private static final List<String> MEMORY_KEYS =
-      List.of("storage.block-cache.capacity", "rocksdb.write-buffer-limit");
-
-  private static final List<String> STARTUP_ONLY_PREFIXES =
-      List.of(
-          "memory-usage-limit",
-          "storage.data-dir",
-          "storage.api-version",
-          "storage.enable-ttl",
-          "raft-engine.dir",
-          "server.addr",
-          "server.advertise-",
-          "server.status-addr",
-          "pd.endpoints",
-          "security.ca-path",
-          "security.cert-",
-          "security.encryption.",
-          "security.key-path",
-          "security.roles-path",
-          "security.audit-log-path",
-          "log.file.",
-          "tracing.otlp-endpoint");
 
   private final StoreServerConfig startup;
   private final MemoryPlan memory;
@@ -137,14 +73,9 @@ public final class LiveSettings {
     return ConfigText.toFlag(value);
   }
 
-  private static boolean matchesAny(List<String> prefixes, String key) {
-    return prefixes.stream().anyMatch(key::startsWith);
-  }
-
-  private static boolean takesEffectAtOnce(String key) {
-    return matchesAny(ONLINE_PREFIXES, key)
-        || ONLINE_FAMILY_SUFFIXES.stream().anyMatch(key::endsWith)
-        || (MEMORY_KEYS.contains(key) && RocksEngine.canResizeMemory());
+  private static boolean takesEffectAtOnce(Effect effect) {
+    return effect == Effect.AT_ONCE
+        || (effect == Effect.IF_RESIZABLE && RocksEngine.canResizeMemory());
   }
 
   /// The sizes in use for the keys whose configured size is only a request.
@@ -169,8 +100,8 @@ public final class LiveSettings {
     listener.accept(effective);
   }
 
-  private static void checkChangeable(String key, String value) {
-    if (matchesAny(STARTUP_ONLY_PREFIXES, key)) {
+  private static void checkChangeable(String key, String value, Effect effect) {
+    if (effect == Effect.NEVER) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
           key + " cannot be changed online; set it in the configuration file or by a flag");
@@ -184,18 +115,20 @@ public final class LiveSettings {
   /// keys that take effect only after a restart. Throws [CairnException] with CONFIG_INVALID for an
   /// unknown key, an invalid value, or a key that cannot be changed online.
   public synchronized List<String> change(Map<String, @Nullable String> changes) {
+    var effects = KeyNames.onlineEffects(StoreServerConfig.class);
     var next = new TreeMap<>(changed);
     var immediate = new TreeMap<String, String>();
     var afterRestart = new ArrayList<String>();
     changes.forEach((key, value) -> {
       var newValue = value == null ? valueText(startup, key) : value;
-      checkChangeable(key, newValue);
+      var effect = effects.getOrDefault(key, Effect.AFTER_RESTART);
+      checkChangeable(key, newValue, effect);
       if (value == null) {
         next.remove(key);
       } else {
         next.put(key, value);
       }
-      if (takesEffectAtOnce(key)) {
+      if (takesEffectAtOnce(effect)) {
         immediate.put(key, newValue);
       } else {
         afterRestart.add(key);

@@ -1,9 +1,12 @@
 package dev.cairn.server.config;
 
+import static dev.cairn.base.config.Online.Effect.AT_ONCE;
+
 import dev.cairn.backup.log.LogBackupLimits;
 import dev.cairn.base.config.ByteSize;
 import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.config.Default;
+import dev.cairn.base.config.Online;
 import dev.cairn.server.memory.MemoryPlan;
 import java.time.Duration;
 
@@ -17,9 +20,9 @@ import java.time.Duration;
 /// @param forceFlushWaits Whether a force flush that arrives during a flush waits for another one.
 ///   If false, it fails at once with "task is flushing".
 public record LogBackupSettings(
-    @Default("0B") ByteSize memoryQuota,
-    @Default("1m") Duration forceFlushTimeout,
-    @Default("true") boolean forceFlushWaits) {
+    @Default("0B") @Online(AT_ONCE) ByteSize memoryQuota,
+    @Default("1m") @Online(AT_ONCE) Duration forceFlushTimeout,
+    @Default("true") @Online(AT_ONCE) boolean forceFlushWaits) {
   private static final int HEAP_SHARES = 6;
 
   public static final LogBackupSettings DEFAULT = ConfigRecords.defaults(LogBackupSettings.class);

@@ -1,8 +1,11 @@
 package dev.cairn.server.config;
 
+import static dev.cairn.base.config.Online.Effect.AT_ONCE;
+
 import dev.cairn.base.config.ByteSize;
 import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.config.Default;
+import dev.cairn.base.config.Online;
 import dev.cairn.store.replication.SemiSyncConfig;
 import java.time.Duration;
 import java.util.Map;
@@ -21,13 +24,13 @@ import java.util.Map;
 /// @param semiSyncTimeout How long a write waits for a second zone before its Region falls back to
 ///   a plain majority. At least 1s.
 public record ReplicationSettings(
-    @Default("0B") ByteSize maxBandwidth,
-    @Default("") Map<String, String> maxBandwidthByStore,
+    @Default("0B") @Online(AT_ONCE) ByteSize maxBandwidth,
+    @Default("") @Online(AT_ONCE) Map<String, String> maxBandwidthByStore,
     @Default("100ms") Duration retryInterval,
     @Default("2s") Duration maxRetryInterval,
-    @Default("majority") Mode mode,
+    @Default("majority") @Online(AT_ONCE) Mode mode,
     @Default("zone") String labelKey,
-    @Default("10s") Duration semiSyncTimeout) {
+    @Default("10s") @Online(AT_ONCE) Duration semiSyncTimeout) {
   private static final ByteSize BANDWIDTH_MIN = ByteSize.ofKib(64);
 
   /// No limit, and plain Raft.

@@ -1,39 +1,28 @@
 package dev.cairn.server.config;
 
+import static dev.cairn.base.config.Online.Effect.NEVER;
+
 import dev.cairn.base.config.ByteSize;
 import dev.cairn.base.config.ConfigExtension;
 import dev.cairn.base.config.Default;
+import dev.cairn.base.config.Online;
 import dev.cairn.engine.encryption.EncryptionSettings;
+import dev.cairn.multiraft.transport.grpc.LinkSettings;
 import dev.cairn.server.feature.feed.FeedSettings;
 import dev.cairn.server.feature.importer.ImportSettings;
 import java.time.Duration;
-import java.util.List;
 
-/// Declares the keys that are added to a store, in any table. The released records of
-/// [StoreServerConfig] cannot take them; [ConfigExtension] has the reason and an example. Not a
-/// public API.
+/// Names the records of the keys that are added to a store, in any table. The released records of
+/// [StoreServerConfig] cannot take them; see [ConfigExtension]. A package declares its own record
+/// and reads it from [dev.cairn.base.config.Settings]. Not a public API.
 public record StoreConfigExtension(
-    Server server,
+    LinkSettings server,
     Raftstore raftstore,
     Rocksdb rocksdb,
     FeedSettings changeFeed,
     ImportSettings import_,
     Security security)
     implements ConfigExtension {
-  /// Keys of `[server]`.
-  ///
-  /// @param grpcCompressionType Compression of what is sent to other stores: `none` or `gzip`.
-  ///   `deflate` means `gzip`.
-  public record Server(@Default("none") String grpcCompressionType) {
-    public Server {
-      if (!List.of("none", "gzip", "deflate").contains(grpcCompressionType)) {
-        throw new IllegalArgumentException(
-            "grpc-compression-type must be none, gzip or deflate, not '%s'"
-                .formatted(grpcCompressionType));
-      }
-    }
-  }
-
   /// Keys of `[raftstore]`.
   ///
   /// @param proposalPauseMax How long writes may wait to be proposed together while the store's
@@ -62,5 +51,5 @@ public record StoreConfigExtension(
   /// Keys of `[security]`.
   ///
   /// @param encryption Encryption at rest.
-  public record Security(EncryptionSettings encryption) {}
+  public record Security(@Online(NEVER) EncryptionSettings encryption) {}
 }

@@ -1,10 +1,15 @@
 package dev.cairn.server.config;
 
+import static dev.cairn.base.config.Online.Effect.AT_ONCE;
+import static dev.cairn.base.config.Online.Effect.IF_RESIZABLE;
+import static dev.cairn.base.config.Online.Effect.NEVER;
+
 import dev.cairn.base.config.ByteSize;
 import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.config.Default;
 import dev.cairn.base.config.LogFileConfig;
 import dev.cairn.base.config.LogLevels;
+import dev.cairn.base.config.Online;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.tls.TlsConfig;
@@ -25,8 +30,8 @@ import java.util.Map;
 ///   stage. 0 disables the slow log.
 /// @param extension Further keys; declare new ones there. Not a public API.
 public record StoreServerConfig(
-    @Default("0B") ByteSize memoryUsageLimit,
-    @Default("1s") Duration slowLogThreshold,
+    @Default("0B") @Online(NEVER) ByteSize memoryUsageLimit,
+    @Default("1s") @Online(AT_ONCE) Duration slowLogThreshold,
     Server server,
     Storage storage,
     Pd pd,
@@ -173,18 +178,18 @@ public record StoreServerConfig(
   /// @param concurrentRecvSnapLimit Maximum number of snapshots received at once. At least 1.
   /// @param shutdownWait How long a graceful stop waits for its leader transfers.
   public record Server(
-      @Default("127.0.0.1:20160") String addr,
-      @Default("") String advertiseAddr,
-      @Default("127.0.0.1:20180") String statusAddr,
-      @Default("") String advertiseStatusAddr,
+      @Default("127.0.0.1:20160") @Online(NEVER) String addr,
+      @Default("") @Online(NEVER) String advertiseAddr,
+      @Default("127.0.0.1:20180") @Online(NEVER) String statusAddr,
+      @Default("") @Online(NEVER) String advertiseStatusAddr,
       @Default("") Map<String, String> labels,
       @Default("2") int grpcConcurrency,
       @Default("1024") int grpcConcurrentStream,
       @Default("256MiB") ByteSize inFlightMax,
-      @Default("1GiB") ByteSize snapIoMaxBytesPerSec,
+      @Default("1GiB") @Online(AT_ONCE) ByteSize snapIoMaxBytesPerSec,
       @Default("32") int concurrentSendSnapLimit,
       @Default("32") int concurrentRecvSnapLimit,
-      @Default("5s") Duration shutdownWait) {
+      @Default("5s") @Online(AT_ONCE) Duration shutdownWait) {
     /// Uses the ports of tikv-server.
     public static final Server DEFAULT = ConfigRecords.defaults(Server.class);
 
@@ -219,12 +224,12 @@ public record StoreServerConfig(
   /// @param blockCache The RocksDB block cache.
   /// @param flowControl Rejection of writes while compaction is behind.
   public record Storage(
-      @Default("data") Path dataDir,
-      @Default("1") int apiVersion,
-      @Default("false") boolean enableTtl,
+      @Default("data") @Online(NEVER) Path dataDir,
+      @Default("1") @Online(NEVER) int apiVersion,
+      @Default("false") @Online(NEVER) boolean enableTtl,
       @Default("1h") Duration ttlCheckPollInterval,
       @Default("8KiB") ByteSize maxKeySize,
-      @Default("5GiB") ByteSize reserveSpace,
+      @Default("5GiB") @Online(AT_ONCE) ByteSize reserveSpace,
       BlockCache blockCache,
       FlowControl flowControl) {
     public static final Storage DEFAULT = ConfigRecords.defaults(Storage.class);
@@ -263,7 +268,7 @@ public record StoreServerConfig(
     ///
     /// @param capacity Maximum size of the block cache. Capped at what `memory-usage-limit` leaves
     ///   for it; 0 means that amount.
-    public record BlockCache(@Default("0B") ByteSize capacity) {}
+    public record BlockCache(@Default("0B") @Online(IF_RESIZABLE) ByteSize capacity) {}
 
     /// The `[storage.flow-control]` section: rejection of writes while compaction is behind.
     ///
@@ -276,9 +281,9 @@ public record StoreServerConfig(
     ///   rejected. At least the soft limit.
     public record FlowControl(
         @Default("true") boolean enable,
-        @Default("20") int l0FilesThreshold,
-        @Default("192GiB") ByteSize softPendingCompactionBytesLimit,
-        @Default("1TiB") ByteSize hardPendingCompactionBytesLimit) {
+        @Default("20") @Online(AT_ONCE) int l0FilesThreshold,
+        @Default("192GiB") @Online(AT_ONCE) ByteSize softPendingCompactionBytesLimit,
+        @Default("1TiB") @Online(AT_ONCE) ByteSize hardPendingCompactionBytesLimit) {
       /// TiKV's defaults.
       public static final FlowControl DEFAULT = ConfigRecords.defaults(FlowControl.class);
 
@@ -296,7 +301,8 @@ public record StoreServerConfig(
   /// @param callTimeout How long a call is retried while PD is unavailable. A starting store then
   ///   logs why, and goes on waiting.
   public record Pd(
-      @Default("127.0.0.1:2379") List<String> endpoints, @Default("30s") Duration callTimeout) {
+      @Default("127.0.0.1:2379") @Online(NEVER) List<String> endpoints,
+      @Default("30s") Duration callTimeout) {
     public static final Pd DEFAULT = ConfigRecords.defaults(Pd.class);
 
     public Pd {
@@ -370,12 +376,12 @@ public record StoreServerConfig(
       @Default("1") int applyPoolSize,
       @Default("40960") int notifyCapacity,
       @Default("true") boolean rightDeriveWhenSplit,
-      @Default("10s") Duration splitRegionCheckTickInterval,
-      @Default("10m") Duration regionSizeRefreshInterval,
+      @Default("10s") @Online(AT_ONCE) Duration splitRegionCheckTickInterval,
+      @Default("10m") @Online(AT_ONCE) Duration regionSizeRefreshInterval,
       @Default("10m") Duration flushInterval,
       @Default("true") boolean hibernateRegions,
       @Default("0B") ByteSize capacity,
-      @Default("0B") ByteSize regionSplitCheckDiff) {
+      @Default("0B") @Online(AT_ONCE) ByteSize regionSplitCheckDiff) {
     /// Replaces a crashed leader within seconds.
     public static final Raftstore DEFAULT = ConfigRecords.defaults(Raftstore.class);
 
@@ -459,11 +465,11 @@ public record StoreServerConfig(
   /// @param regionBucketSize Target size of a bucket. Not 0. TiDB scans a Region's buckets in
   ///   parallel.
   public record Coprocessor(
-      @Default("256MiB") ByteSize regionSplitSize,
-      @Default("0B") ByteSize regionMaxSize,
-      @Default("2560000") long regionSplitKeys,
-      @Default("0") long regionMaxKeys,
-      @Default("10") int batchSplitLimit,
+      @Default("256MiB") @Online(AT_ONCE) ByteSize regionSplitSize,
+      @Default("0B") @Online(AT_ONCE) ByteSize regionMaxSize,
+      @Default("2560000") @Online(AT_ONCE) long regionSplitKeys,
+      @Default("0") @Online(AT_ONCE) long regionMaxKeys,
+      @Default("10") @Online(AT_ONCE) int batchSplitLimit,
       @Default("true") boolean enableRegionBucket,
       @Default("16MiB") ByteSize regionBucketSize) {
     public static final Coprocessor DEFAULT = ConfigRecords.defaults(Coprocessor.class);
@@ -471,7 +477,7 @@ public record StoreServerConfig(
     public Coprocessor {
       ConfigChecks.requireNonZero("region-split-size", regionSplitSize);
       ConfigChecks.requireAtLeastOne("batch-split-limit", batchSplitLimit);
-      ConfigChecks.checkRegionSplitKeys(regionSplitKeys);
+      ConfigChecks.requireAtLeastOne("region-split-keys", regionSplitKeys);
       ConfigChecks.checkRegionMaxSize(regionMaxSize, regionSplitSize);
       ConfigChecks.requireNonZero("region-bucket-size", regionBucketSize);
       ConfigChecks.checkRegionMaxKeys(regionMaxKeys, regionSplitKeys);
@@ -490,17 +496,17 @@ public record StoreServerConfig(
   ///   key, as a share of their sum, 0 to 1.
   /// @param splitContainedScore Limit on the share of reads that span the split key, 0 to 1.
   public record Split(
-      @Default("3000") long qpsThreshold,
-      @Default("30MiB") ByteSize byteThreshold,
-      @Default("10") int detectTimes,
-      @Default("20") int sampleNum,
-      @Default("100") int sampleThreshold,
-      @Default("0.8") double splitBalanceScore,
-      @Default("0.5") double splitContainedScore) {
+      @Default("3000") @Online(AT_ONCE) long qpsThreshold,
+      @Default("30MiB") @Online(AT_ONCE) ByteSize byteThreshold,
+      @Default("10") @Online(AT_ONCE) int detectTimes,
+      @Default("20") @Online(AT_ONCE) int sampleNum,
+      @Default("100") @Online(AT_ONCE) int sampleThreshold,
+      @Default("0.8") @Online(AT_ONCE) double splitBalanceScore,
+      @Default("0.5") @Online(AT_ONCE) double splitContainedScore) {
     public static final Split DEFAULT = ConfigRecords.defaults(Split.class);
 
     public Split {
-      ConfigChecks.checkQpsThreshold(qpsThreshold);
+      ConfigChecks.requireAtLeastOne("qps-threshold", qpsThreshold);
       ConfigChecks.requireNonZero("byte-threshold", byteThreshold);
       ConfigChecks.requireAtLeastOne("detect-times", detectTimes);
       ConfigChecks.requireAtLeastOne("sample-num", sampleNum);
@@ -518,7 +524,7 @@ public record StoreServerConfig(
   /// @param purgeThreshold Total Raft log size above which the oldest entries are truncated, even
   ///   if a lagging store then needs snapshots.
   public record RaftEngine(
-      @Default("") String dir,
+      @Default("") @Online(NEVER) String dir,
       @Default("32MiB") ByteSize targetFileSize,
       @Default("64MiB") ByteSize memoryLimit,
       @Default("10GiB") ByteSize purgeThreshold) {
@@ -541,9 +547,9 @@ public record StoreServerConfig(
   /// @param writecf The column family of commit records.
   /// @param lockcf The column family of locks.
   public record Rocksdb(
-      @Default("64MiB") ByteSize writeBufferLimit,
+      @Default("64MiB") @Online(IF_RESIZABLE) ByteSize writeBufferLimit,
       @Default("512") int maxOpenFiles,
-      @Default("2") int maxBackgroundJobs,
+      @Default("2") @Online(AT_ONCE) int maxBackgroundJobs,
       @Default("1") int maxSubCompactions,
       @Default("0B") ByteSize rateBytesPerSec,
       FamilySettings defaultcf,
@@ -611,7 +617,8 @@ public record StoreServerConfig(
   ///
   /// @param level Lowest level that is logged: `debug`, `info`, `warn` or `error`.
   /// @param file The log file and its rotation.
-  public record Log(@Default("info") String level, LogFileConfig file) {
+  public record Log(
+      @Default("info") @Online(AT_ONCE) String level, @Online(NEVER) LogFileConfig file) {
     public static final Log DEFAULT = ConfigRecords.defaults(Log.class);
 
     public Log {
@@ -640,13 +647,13 @@ public record StoreServerConfig(
   /// @param auditLogPath File to which administrative actions are appended. Empty means no such
   ///   file.
   public record Security(
-      @Default("") String caPath,
-      @Default("") String certPath,
-      @Default("") String keyPath,
-      @Default("") List<String> certAllowedCn,
-      @Default("false") boolean redactInfoLog,
-      @Default("") String rolesPath,
-      @Default("") String auditLogPath) {
+      @Default("") @Online(NEVER) String caPath,
+      @Default("") @Online(NEVER) String certPath,
+      @Default("") @Online(NEVER) String keyPath,
+      @Default("") @Online(NEVER) List<String> certAllowedCn,
+      @Default("false") @Online(AT_ONCE) boolean redactInfoLog,
+      @Default("") @Online(NEVER) String rolesPath,
+      @Default("") @Online(NEVER) String auditLogPath) {
     /// No TLS and no redaction.
     public static final Security DEFAULT = ConfigRecords.defaults(Security.class);
 
@@ -677,7 +684,9 @@ public record StoreServerConfig(
   ///   disables tracing.
   /// @param sampleRatio Share of requests to trace, 0 to 1. Slow requests and those that the client
   ///   traces are always traced.
-  public record Tracing(@Default("") String otlpEndpoint, @Default("0.001") double sampleRatio) {
+  public record Tracing(
+      @Default("") @Online(NEVER) String otlpEndpoint,
+      @Default("0.001") @Online(AT_ONCE) double sampleRatio) {
     /// Tracing is disabled.
     public static final Tracing DEFAULT = ConfigRecords.defaults(Tracing.class);
 

@@ -1,5 +1,6 @@
 package dev.cairn.server.extension;
 
+import dev.cairn.base.config.Settings;
 import dev.cairn.base.env.Env;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.net.access.AccessControl;
@@ -29,6 +30,7 @@ public record StoreContext(
     Env env,
     Env unwatchedEnv,
     Path dataDir,
+    Settings settings,
     MemoryPlan memory,
     PrometheusRegistry metrics,
     StartupGate gate,

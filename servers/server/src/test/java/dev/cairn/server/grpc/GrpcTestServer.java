@@ -3,6 +3,7 @@ package dev.cairn.server.grpc;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.base.config.Settings;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
@@ -226,7 +227,7 @@ public final class GrpcTestServer implements AutoCloseable {
   static GrpcTestServer withExtensions(RawFormat format) {
     return new GrpcTestServer(
         format,
-        (context, paths) -> new ImportExtension(context, paths, new ImportSettings(2)),
+        ImportExtension::new,
         (context, paths) -> new FunctionExtension(context, paths, 1),
         (context, _) -> new CoprocessorExtension(context));
   }
@@ -244,6 +245,7 @@ public final class GrpcTestServer implements AutoCloseable {
         env,
         env,
         dataDir,
+        Settings.defaultsWith(new ImportSettings(2)),
         MEMORY,
         metrics,
         new StartupGate(),

@@ -1,5 +1,6 @@
 package dev.cairn.store.peer;
 
+import dev.cairn.base.config.Settings;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loops;
 import dev.cairn.engine.Engine;
@@ -27,10 +28,10 @@ import org.jspecify.annotations.Nullable;
 /// @param readPool serves reads that had to wait
 /// @param preAdminHook persists in-memory state before a split or a merge
 /// @param health the disk health of this store and the others
-
 public record PeerServices(
     long store,
     PeerConfig config,
+    Settings settings,
     Clock clock,
     Engine engine,
     RaftLog log,

@@ -3,6 +3,7 @@ package dev.cairn.testkit.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.config.Settings;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.format.FormatLevel;
@@ -133,7 +134,14 @@ public final class StoreCluster implements AutoCloseable {
     return new StoreConfig(
         dir,
         new MultiRaftConfig(
-            2, 2, TICK, raft, 20, 4096, (writes, delay) -> pacing.pauseNanos(writes, delay)),
+            2,
+            2,
+            TICK,
+            raft,
+            20,
+            4096,
+            (writes, delay) -> pacing.pauseNanos(writes, delay),
+            Settings.DEFAULTS),
         peer,
         2,
         1024,
@@ -146,7 +154,8 @@ public final class StoreCluster implements AutoCloseable {
         raftLogBytesMax,
         () -> LoadSplitLimits.DEFAULT,
         new DiskMonitorConfig(dir.resolve("raft"), dir.resolve("db"), () -> NEVER_DEGRADED),
-        () -> SemiSyncConfig.OFF);
+        () -> SemiSyncConfig.OFF,
+        0);
   }
 
   /// Crashes a store: it loses unflushed engine data but keeps its Raft log.

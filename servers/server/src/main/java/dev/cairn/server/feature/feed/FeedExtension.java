@@ -20,13 +20,11 @@ import org.jspecify.annotations.Nullable;
 /// Runs a store's change feed worker, and connects it to its gRPC service, the metrics and PD.
 public final class FeedExtension implements StoreExtension {
   private final StoreContext context;
-  private final FeedSettings settings;
   private final ChangeDataService service;
   private volatile @Nullable FeedWorker worker;
 
-  public FeedExtension(StoreContext context, FeedSettings settings) {
+  public FeedExtension(StoreContext context) {
     this.context = context;
-    this.settings = settings;
     this.service = new ChangeDataService(context.access(), context.format());
     gauge("streams", "Open change feed streams", FeedStats::streams);
     gauge("subscriptions", "Subscriptions of change feeds to Regions", FeedStats::subscriptions);
@@ -69,7 +67,7 @@ public final class FeedExtension implements StoreExtension {
                 new BreakClient(running.pd()),
                 context.format(),
                 context.rawRules().clock(),
-                settings.limits(context.memory()),
+                context.settings().get(FeedSettings.class).limits(context.memory()),
                 context.unwatchedEnv(),
                 context.onFatal()));
     context.teardown().push("change feeds", started::close);

@@ -13,8 +13,7 @@ public final class ImportExtension implements StoreExtension {
   private final SstDownloader downloader;
   private final ImportService service;
 
-  public ImportExtension(StoreContext context, RequestPaths paths, ImportSettings settings)
-      throws IOException {
+  public ImportExtension(StoreContext context, RequestPaths paths) throws IOException {
     var directory = context.dataDir().resolve("import");
     var reads = paths.reads();
     var loop = context.env().loops().open("import", context.onFatal());
@@ -30,6 +29,7 @@ public final class ImportExtension implements StoreExtension {
                 context.hasDiskSpace(),
                 context.env(),
                 directory));
+    var settings = context.settings().get(ImportSettings.class);
     downloader = new SstDownloader(context, paths, loop, directory, settings.numThreads());
     var formats =
         new ImportService.Formats(
