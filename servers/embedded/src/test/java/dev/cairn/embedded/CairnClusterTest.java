@@ -13,12 +13,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtensionConfigurationException;
 
 @CairnCluster(stores = 1, ttl = true, storeSettings = "storage.max-key-size = 1KiB")
-@Tag("full")
 final class CairnClusterTest {
   private static EmbeddedCluster shared;
   private static final List<Path> METHOD_DIRECTORIES = new ArrayList<>();
