@@ -13,43 +13,19 @@ import dev.cairn.store.inspect.RegionChecksum;
 import dev.cairn.store.message.SplitOutcome;
 import dev.cairn.store.region.DataKeys;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Tests that peers compute checksums of their data at the same log index.
-final class ChecksumsTest {
-  @TempDir Path root;
-  private StoreCluster cluster;
-
+final class ChecksumsTest extends StoreClusterFixture {
   @BeforeEach
   void startCluster() throws IOException {
-    cluster = new StoreCluster(root);
-    cluster.start(1);
-    until(() -> cluster.leaderStore().isPresent());
     for (int number = 2; number <= 3; number++) {
       addVoter(cluster, number);
     }
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-    assertThat(cluster.failures()).isEmpty();
-  }
-
-  private int leader() {
-    until(() -> cluster.leaderStore().isPresent());
-    return cluster.leaderStore().orElseThrow();
-  }
-
-  private void put(String key, String value) {
-    until(() -> cluster.put(leader(), key, value) instanceof WriteOutcome.Applied);
   }
 
   private WriteOutcome requestChecksum(int number, long region) {

@@ -33,26 +33,22 @@ import dev.cairn.mvcc.record.WriteRecord;
 import dev.cairn.store.message.SplitOutcome;
 import dev.cairn.store.region.LocalStateStorage;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Tests a flashback of a three-peer Region to timestamp 10, across leader changes and restarts.
-final class FlashbackTest {
+final class FlashbackTest extends StoreClusterFixture {
   private static final Flashback.FlashbackRequest GOAL =
       new Flashback.FlashbackRequest(KeyRange.ALL, 10, 20, 0);
   private static final Flashback.FlashbackRequest WHOLE =
       new Flashback.FlashbackRequest(KeyRange.ALL, 10, 20, 21);
 
-  @TempDir Path root;
   private final Env env = SystemEnv.create();
   private final Loop timers = env.loops().open("test-timers", FlashbackTest::fail);
   private final Loops.Pool pool = env.loops().pool("test-txn", 2, 64, FlashbackTest::fail);
-  private StoreCluster cluster;
 
   private static void fail(Throwable thrown) {
     throw new AssertionError(thrown);
@@ -60,26 +56,18 @@ final class FlashbackTest {
 
   @BeforeEach
   void startCluster() throws IOException {
-    cluster = new StoreCluster(root);
-    cluster.start(1);
-    until(() -> cluster.leaderStore().isPresent());
     growToThree(cluster);
     commit("a", "old", 5, 6);
     commit("a", "new", 12, 13);
     commit("b", "new", 12, 13);
   }
 
+  @Override
   @AfterEach
   void stop() {
-    cluster.close();
+    super.stop();
     pool.close();
     timers.close();
-    assertThat(cluster.failures()).isEmpty();
-  }
-
-  private int leader() {
-    until(() -> cluster.leaderStore().isPresent());
-    return cluster.leaderStore().orElseThrow();
   }
 
   private void commit(String key, String value, long startTs, long commitTs) {

@@ -29,33 +29,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Tests replicated file ingestion on stores with RocksDB.
-final class IngestTest {
-  @TempDir Path root;
-  private StoreCluster cluster;
-
-  @BeforeEach
-  void start() throws IOException {
-    cluster = new StoreCluster(root);
-    cluster.start(1);
-    until(() -> cluster.leaderStore().isPresent());
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-    assertThat(cluster.failures()).isEmpty();
-  }
-
-  private int leader() {
-    return cluster.leaderStore().orElseThrow();
-  }
-
+final class IngestTest extends StoreClusterFixture {
   /// Each pair is `key=value`.
   private WriteOutcome tryIngest(String... pairs) {
     var puts =
@@ -73,10 +50,6 @@ final class IngestTest {
 
   private void ingest(String... pairs) {
     until(() -> tryIngest(pairs) instanceof WriteOutcome.Applied);
-  }
-
-  private void put(String key, String value) {
-    until(() -> cluster.put(leader(), key, value) instanceof WriteOutcome.Applied);
   }
 
   private Optional<String> read(int store, String key) {

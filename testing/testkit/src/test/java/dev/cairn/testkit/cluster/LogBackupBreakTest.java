@@ -30,8 +30,6 @@ import dev.cairn.mvcc.history.BreakRecorder;
 import dev.cairn.mvcc.history.BreakRecordingKv;
 import dev.cairn.mvcc.record.PairClassifier;
 import dev.cairn.mvcc.record.StoredKeys;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -39,22 +37,17 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// The log backup of one store, and changes outside transactions.
-final class LogBackupBreakTest {
+final class LogBackupBreakTest extends StoreClusterFixture {
   private static final KeyRange RANGE = new KeyRange(Key.of("a"), Key.of("b"));
 
-  private StoreCluster cluster;
   private LogBackupFixture backup;
   private Loop loop;
   private RangeDeletionGuard guard;
 
   @BeforeEach
-  void start(@TempDir Path root) throws IOException {
-    cluster = new StoreCluster(root);
-    cluster.start(1);
-    until(() -> cluster.leaderStore().isPresent());
+  void start() {
     until(() -> cluster.put(1, "before", "0") instanceof WriteOutcome.Applied);
     backup = new LogBackupFixture(cluster.store(1));
     var env = SystemEnv.create();
@@ -66,14 +59,14 @@ final class LogBackupBreakTest {
     guard.attach(backup.worker);
   }
 
+  @Override
   @AfterEach
   void stop() {
     backup.gate.complete(null);
     backup.scanGate.complete(null);
     backup.worker.close();
     loop.close();
-    cluster.close();
-    assertThat(cluster.failures()).isEmpty();
+    super.stop();
     assertThat(backup.failures).isEmpty();
   }
 

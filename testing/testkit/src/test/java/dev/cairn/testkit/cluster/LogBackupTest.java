@@ -27,7 +27,6 @@ import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.WriteRecord;
 import dev.cairn.store.message.SplitOutcome;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,36 +37,31 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the log backup worker, and above all its force flush, on a real store.
-final class LogBackupTest {
+final class LogBackupTest extends StoreClusterFixture {
   private static final List<FlushResult> SUCCESS = List.of(new FlushResult("task", true, ""));
 
-  @TempDir Path root;
-  private StoreCluster cluster;
   private LogBackupFixture backup;
 
   @BeforeEach
-  void start() throws IOException {
-    cluster = new StoreCluster(root);
-    cluster.start(1);
-    until(() -> cluster.leaderStore().isPresent());
+  void start() {
     put("before", "0");
     backup = new LogBackupFixture(cluster.store(1));
   }
 
+  @Override
   @AfterEach
   void stop() {
     backup.gate.complete(null);
     backup.scanGate.complete(null);
     backup.worker.close();
-    cluster.close();
-    assertThat(cluster.failures()).isEmpty();
+    super.stop();
     assertThat(backup.failures).isEmpty();
   }
 
-  private void put(String key, String value) {
+  @Override
+  void put(String key, String value) {
     until(() -> cluster.put(1, key, value) instanceof WriteOutcome.Applied);
   }
 

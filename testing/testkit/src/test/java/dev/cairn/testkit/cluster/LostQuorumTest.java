@@ -17,48 +17,14 @@ import dev.cairn.store.command.ChangePeers.Kind;
 import dev.cairn.store.command.ChangePeers.PeerChange;
 import dev.cairn.store.pd.LocalRecoveryPlan;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the temporary or permanent loss of a majority of a Region's stores.
-final class LostQuorumTest {
-  @TempDir Path root;
-  private StoreCluster cluster;
-
-  @BeforeEach
-  void startCluster() throws IOException {
-    cluster = new StoreCluster(root);
-    cluster.start(1);
-    until(() -> cluster.leaderStore().isPresent());
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-    assertThat(cluster.failures()).isEmpty();
-  }
-
-  private void put(String key, String value) {
-    until(() ->
-        cluster.put(cluster.leaderStore().orElseThrow(), key, value)
-            instanceof WriteOutcome.Applied);
-  }
-
-  private boolean holds(int number, String key, String value, boolean anyReplica) {
-    try {
-      return cluster.get(number, key, anyReplica).equals(Optional.of(value));
-    } catch (ReadRejectedException _) {
-      return false;
-    }
-  }
-
+final class LostQuorumTest extends StoreClusterFixture {
   /// Writes data, waits until all stores have it, and returns a follower's store.
   private int fill() throws IOException {
     growToThree(cluster);

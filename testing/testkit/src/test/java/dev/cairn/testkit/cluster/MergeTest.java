@@ -18,29 +18,21 @@ import dev.cairn.store.pd.RegionScheduleCommand;
 import dev.cairn.store.region.LocalPeerState;
 import dev.cairn.store.region.LocalStateStorage;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Tests Region merges on several stores, through the stores' public API.
-final class MergeTest {
+final class MergeTest extends StoreClusterFixture {
   private static final List<Integer> STORES = List.of(1, 2, 3);
 
-  @TempDir Path root;
-  private StoreCluster cluster;
   private Region left;
   private Region right;
 
   @BeforeEach
   void startAndSplit() throws IOException {
-    cluster = new StoreCluster(root);
-    cluster.start(1);
-    until(() -> cluster.leaderStore().isPresent());
     growToThree(cluster);
     var parts = new AtomicReference<List<Region>>(List.of());
     until(() -> {
@@ -55,17 +47,6 @@ final class MergeTest {
     put(right, "z", "2");
     // A store that is isolated before it applies the split would block every merge.
     until(() -> cluster.hasNoPendingPeers(left.id()) && cluster.hasNoPendingPeers(right.id()));
-  }
-
-  private int leader() {
-    until(() -> cluster.leaderStore().isPresent());
-    return cluster.leaderStore().orElseThrow();
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-    assertThat(cluster.failures()).isEmpty();
   }
 
   private void put(Region region, String key, String value) {

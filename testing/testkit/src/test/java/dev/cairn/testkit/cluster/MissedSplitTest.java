@@ -2,7 +2,6 @@ package dev.cairn.testkit.cluster;
 
 import static dev.cairn.testkit.cluster.ClusterSetup.growToThree;
 import static dev.cairn.testkit.cluster.ClusterSetup.until;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.Region;
@@ -13,31 +12,16 @@ import dev.cairn.store.message.SplitOutcome;
 import dev.cairn.store.pd.RegionScheduleCommand;
 import dev.cairn.store.region.LocalStateStorage;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Tests a store that has a split in its log but never learns that it committed. The parent is then
 /// merged into the new Region, which needs this store's vote.
-final class MissedSplitTest {
-  @TempDir Path root;
-  private StoreCluster cluster;
-
+final class MissedSplitTest extends StoreClusterFixture {
   @BeforeEach
   void start() throws IOException {
-    cluster = new StoreCluster(root);
-    cluster.start(1);
-    until(() -> cluster.leaderStore().isPresent());
     growToThree(cluster);
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-    assertThat(cluster.failures()).isEmpty();
   }
 
   @Test

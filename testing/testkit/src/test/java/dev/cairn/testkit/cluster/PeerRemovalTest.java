@@ -7,61 +7,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.Peer;
-import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.raft.Message;
 import dev.cairn.store.command.ChangePeers.Kind;
 import dev.cairn.store.command.ChangePeers.PeerChange;
 import dev.cairn.store.region.LocalStateStorage;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Tests how removed, stale and uninitialized peers are destroyed or kept.
 @Tag("full")
-final class PeerRemovalTest {
-  @TempDir Path root;
-  private StoreCluster cluster;
-
-  @BeforeEach
-  void startCluster() throws IOException {
-    cluster = new StoreCluster(root);
-    cluster.start(1);
-    until(() -> cluster.leaderStore().isPresent());
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-    assertThat(cluster.failures()).isEmpty();
-  }
-
-  private int leader() {
-    until(() -> cluster.leaderStore().isPresent());
-    return cluster.leaderStore().orElseThrow();
-  }
-
-  /// Puts at the current leader, retrying until the write is applied.
-  private void put(String key, String value) {
-    until(() -> cluster.put(leader(), key, value) instanceof WriteOutcome.Applied);
-  }
-
-  /// Whether that store serves the read and returns this value.
-  private boolean holds(int number, String key, String value, boolean anyReplica) {
-    try {
-      return cluster.get(number, key, anyReplica).equals(Optional.of(value));
-    } catch (ReadRejectedException _) {
-      return false;
-    }
-  }
-
+final class PeerRemovalTest extends StoreClusterFixture {
   @Test
   void aRemovedPeersDataIsDeleted() throws IOException {
     growToThree(cluster);

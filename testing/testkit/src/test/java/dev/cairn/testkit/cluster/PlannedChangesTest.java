@@ -24,7 +24,6 @@ import dev.cairn.mvcc.read.LatestWriteCache;
 import dev.cairn.store.message.SplitOutcome;
 import dev.cairn.store.pd.RegionScheduleCommand;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,28 +38,22 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Tests that in-memory pessimistic locks survive leader transfers, splits and merges.
-final class PlannedChangesTest {
+final class PlannedChangesTest extends StoreClusterFixture {
   private static final long HOLDER = 10;
   private static final long OTHER = 20;
 
-  @TempDir Path root;
   private final Env env = SystemEnv.create();
   private final Map<Integer, TxnScheduler> transactions = new HashMap<>();
   private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-  private StoreCluster cluster;
   private Loop timers;
   private Loops.Pool pool;
 
   @BeforeEach
   void start() throws IOException {
-    cluster = new StoreCluster(root);
     timers = env.loops().open("timers", failure::set);
     pool = env.loops().pool("txn", 2, 1_000, failure::set);
-    cluster.start(1);
-    until(() -> cluster.leaderStore().isPresent());
     growToThree(cluster);
     for (int number = 1; number <= 3; number++) {
       var those =
@@ -81,12 +74,12 @@ final class PlannedChangesTest {
     }
   }
 
+  @Override
   @AfterEach
   void stop() {
-    cluster.close();
+    super.stop();
     pool.close();
     timers.close();
-    assertThat(cluster.failures()).isEmpty();
     assertThat(failure.get()).isNull();
   }
 
@@ -153,10 +146,6 @@ final class PlannedChangesTest {
           .map(error -> error.getLocked().getLockVersion())
           .containsExactly(HOLDER);
     }
-  }
-
-  private int leader() {
-    return cluster.leaderStore().orElseThrow();
   }
 
   @Test

@@ -15,36 +15,24 @@ import dev.cairn.store.message.RegionObserver.Event;
 import dev.cairn.store.message.SplitOutcome;
 import dev.cairn.store.pd.RegionScheduleCommand;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the events that running stores send to a `RegionObserver`.
-final class RegionObserverTest {
-  @TempDir Path root;
+final class RegionObserverTest extends StoreClusterFixture {
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
   private final Loop loop = SystemEnv.create().loops().open("observer", failures::add);
-  private StoreCluster cluster;
 
   private record Seen(Event event, Region region) {}
 
-  @BeforeEach
-  void start() throws IOException {
-    cluster = new StoreCluster(root);
-    cluster.start(1);
-    until(() -> cluster.leaderStore().isPresent());
-  }
-
+  @Override
   @AfterEach
   void stop() {
-    cluster.close();
+    super.stop();
     loop.close();
-    assertThat(cluster.failures()).isEmpty();
     assertThat(failures).isEmpty();
   }
 

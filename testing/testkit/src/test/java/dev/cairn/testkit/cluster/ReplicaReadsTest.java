@@ -13,7 +13,6 @@ import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
-import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.record.Lock;
@@ -22,47 +21,27 @@ import dev.cairn.mvcc.replica.ReplicaReadLockChecker;
 import dev.cairn.raft.Message;
 import dev.cairn.store.message.SplitOutcome;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Tests transactional follower reads and stale reads, on three stores with one Region.
-final class ReplicaReadsTest {
+final class ReplicaReadsTest extends StoreClusterFixture {
   private static final Key KEY = StoredKeys.of(Key.of("k").bytes());
 
-  @TempDir Path root;
-  private StoreCluster cluster;
   private int leader;
   private int follower;
 
   @BeforeEach
   void startCluster() throws IOException {
-    cluster = new StoreCluster(root);
-    cluster.start(1);
-    until(() -> cluster.leaderStore().isPresent());
     growToThree(cluster);
     put("k", "1");
     leader = cluster.leaderStore().orElseThrow();
     follower = leader == 1 ? 2 : 1;
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-    assertThat(cluster.failures()).isEmpty();
-  }
-
-  private void put(String key, String value) {
-    until(() ->
-        cluster.put(cluster.leaderStore().orElseThrow(), key, value)
-            instanceof WriteOutcome.Applied);
   }
 
   private ReadOutcome read(int store, ReadFrom from) {

@@ -17,32 +17,18 @@ import dev.cairn.store.pd.RegionScheduleCommand;
 import dev.cairn.store.region.ApplyState;
 import dev.cairn.store.region.LocalStateStorage;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Tests when a split flushes the engine, and crashes after one that did not.
-final class SplitCrashTest {
-  @TempDir Path root;
-  private StoreCluster cluster;
+final class SplitCrashTest extends StoreClusterFixture {
   private long parent;
 
   @BeforeEach
-  void start() throws IOException {
-    cluster = new StoreCluster(root);
-    cluster.start(1);
-    until(() -> cluster.leaderStore().isPresent());
+  void start() {
     parent = cluster.region().orElseThrow().id();
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-    assertThat(cluster.failures()).isEmpty();
   }
 
   @Test

@@ -22,7 +22,6 @@ import dev.cairn.store.peer.SplitLimits;
 import dev.cairn.store.region.LocalStateStorage;
 import java.io.IOException;
 import java.math.BigInteger;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
@@ -33,50 +32,12 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the lifecycle of a Region on several stores, through the stores' public API.
 @Tag("full")
-final class StoreClusterTest {
-  @TempDir Path root;
-  private StoreCluster cluster;
-
-  @BeforeEach
-  void startCluster() throws IOException {
-    cluster = new StoreCluster(root);
-    cluster.start(1);
-    until(() -> cluster.leaderStore().isPresent());
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-    assertThat(cluster.failures()).isEmpty();
-  }
-
-  private int leader() {
-    until(() -> cluster.leaderStore().isPresent());
-    return cluster.leaderStore().orElseThrow();
-  }
-
-  /// Puts at the current leader, retrying until the write is applied.
-  private void put(String key, String value) {
-    until(() -> cluster.put(leader(), key, value) instanceof WriteOutcome.Applied);
-  }
-
-  /// Whether that store serves the read and returns this value.
-  private boolean holds(int number, String key, String value, boolean anyReplica) {
-    try {
-      return cluster.get(number, key, anyReplica).equals(Optional.of(value));
-    } catch (ReadRejectedException _) {
-      return false;
-    }
-  }
-
+final class StoreClusterTest extends StoreClusterFixture {
   @Test
   void aSingleStoreServesWhatWasWritten() {
     put("a", "1");
@@ -236,9 +197,7 @@ final class StoreClusterTest {
             1L << 40,
             1L << 41,
             3);
-    cluster = new StoreCluster(root.resolve("small"), limits);
-    cluster.start(1);
-    until(() -> cluster.leaderStore().isPresent());
+    startOn(new StoreCluster(root.resolve("small"), limits));
     var value = "v".repeat(1 << 10);
     for (int i = 0; i < 200; i++) {
       put("k%03d".formatted(i), value);
@@ -290,9 +249,7 @@ final class StoreClusterTest {
             1L << 40,
             1L << 41,
             3);
-    cluster = new StoreCluster(root.resolve("buckets"), limits);
-    cluster.start(1);
-    until(() -> cluster.leaderStore().isPresent());
+    startOn(new StoreCluster(root.resolve("buckets"), limits));
     assertThat(cluster.buckets()).isEmpty();
     // Incompressible values.
     var random = new Random(1);

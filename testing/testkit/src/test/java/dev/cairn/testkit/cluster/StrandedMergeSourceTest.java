@@ -16,31 +16,23 @@ import dev.cairn.store.pd.RegionScheduleCommand;
 import dev.cairn.store.region.LocalPeerState;
 import dev.cairn.store.region.LocalStateStorage;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// A source on stores 1 and 2 has prepared a merge, and has no leader while its target moves to
 /// store 3. Once the target's version has changed too, PD's view no longer proves a rollback.
 @Tag("full")
-final class StrandedMergeSourceTest {
-  @TempDir Path root;
-  private StoreCluster cluster;
+final class StrandedMergeSourceTest extends StoreClusterFixture {
   private long source;
   private long target;
   private long third;
 
   @BeforeEach
   void strandTheSource() throws IOException {
-    cluster = new StoreCluster(root);
-    cluster.start(1);
-    until(() -> cluster.leaderStore().isPresent());
     ClusterSetup.addVoter(cluster, 2);
     cluster.start(3);
     var parts = new AtomicReference<List<Region>>(List.of());
@@ -77,12 +69,6 @@ final class StrandedMergeSourceTest {
       return region(target).peerOn(cluster.idOf(3)) != null;
     });
     moveToStore3(target);
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-    assertThat(cluster.failures()).isEmpty();
   }
 
   private boolean isAppendOfTarget(GroupMessage message) {

@@ -15,39 +15,25 @@ import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteListener;
 import dev.cairn.engine.replicated.WriteOutcome;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Tests a leader that abandons a write that followers may still commit. The write's memory locks
 /// are released with it, so that peer must not serve reads that depend on them.
-final class UndeterminedWriteTest {
-  @TempDir Path root;
-  private StoreCluster cluster;
+final class UndeterminedWriteTest extends StoreClusterFixture {
   private int leader;
 
   @BeforeEach
   void startCluster() throws IOException {
-    cluster = new StoreCluster(root);
-    cluster.start(1);
-    until(() -> cluster.leaderStore().isPresent());
     growToThree(cluster);
     until(() ->
         cluster.put(cluster.leaderStore().orElseThrow(), "k", "v") instanceof WriteOutcome.Applied);
     leader = cluster.leaderStore().orElseThrow();
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
-    assertThat(cluster.failures()).isEmpty();
   }
 
   private static WriteCommand put() {
