@@ -22,7 +22,7 @@ import kvproto.metapb.Peer;
 import kvproto.metapb.StoreLabel;
 import kvproto.tikvpb.BatchCommandsRequest.Request;
 import kvproto.tikvpb.BatchCommandsResponse.Response;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -36,7 +36,10 @@ final class StoreFailoverTest {
 
   private final FakeStore first = cluster.store;
   private final FakeStore second = new FakeStore();
+
+  @AutoClose
   private final FakeServer secondServer = new FakeServer(second.bindService(), second.health());
+
   private volatile boolean secondLeads;
 
   @BeforeEach
@@ -47,11 +50,6 @@ final class StoreFailoverTest {
     cluster.pd.setStore(2, secondServer.address());
     second.script =
         request -> request.hasRawBatchGet() ? answerProbe() : FakeStore.success(request);
-  }
-
-  @AfterEach
-  void stopTheSecondStore() {
-    secondServer.close();
   }
 
   private Response answerProbe() {

@@ -19,7 +19,7 @@ import kvproto.cdcpb.Event.LogType;
 import kvproto.cdcpb.Event.Row;
 import kvproto.cdcpb.Header;
 import kvproto.cdcpb.ResolvedTs;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Timeout;
 final class ChangeDataTest {
   private final BlockingQueue<Object> received = new LinkedBlockingQueue<>();
   private final ChangeDataRequest.Builder request = ChangeDataRequest.newBuilder();
-  private ClusterConnection connection;
+  @AutoClose private ClusterConnection connection;
   private ChangeDataGrpc.ChangeDataStub stub;
 
   private final StreamObserver<ChangeDataEvent> responses =
@@ -75,11 +75,6 @@ final class ChangeDataTest {
         .setCheckpointTs(cluster.client().txn().timestamp())
         .getHeaderBuilder()
         .setTicdcVersion("5.0.0");
-  }
-
-  @AfterEach
-  void disconnect() {
-    connection.close();
   }
 
   private <T> T next(Class<T> type) throws InterruptedException {

@@ -46,7 +46,7 @@ import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.PrewriteRequest;
 import kvproto.kvrpcpb.UnsafeDestroyRangeRequest;
 import kvproto.tikvpb.TikvGrpc;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,7 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 final class HistoryBreakTest {
   private CairnClient client;
-  private ClusterConnection connection;
+  @AutoClose private ClusterConnection connection;
   private Channel store;
   private Context context;
 
@@ -78,11 +78,6 @@ final class HistoryBreakTest {
             .setRegionEpoch(region.getRegionEpoch())
             .setPeer(peer)
             .build();
-  }
-
-  @AfterEach
-  void disconnect() {
-    connection.close();
   }
 
   private long put(String key) {

@@ -29,7 +29,7 @@ import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RawScanRequest;
 import kvproto.kvrpcpb.UnsafeDestroyRangeRequest;
 import kvproto.tikvpb.TikvGrpc;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,7 +43,7 @@ final class RawWatchTest {
   private static final RawWatchOptions SNAPSHOT = RawWatchOptions.fromNow().withSnapshot();
 
   private CairnClient client;
-  private ClusterConnection connection;
+  @AutoClose private ClusterConnection connection;
   private EditedTransport transport;
   private Channel store;
   private Context context;
@@ -64,11 +64,6 @@ final class RawWatchTest {
             .setRegionEpoch(region.getRegionEpoch())
             .setPeer(peer)
             .build();
-  }
-
-  @AfterEach
-  void disconnect() {
-    connection.close();
   }
 
   private RawCopy copy(Range range, RawWatchOptions options) {

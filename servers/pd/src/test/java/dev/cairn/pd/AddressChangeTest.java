@@ -9,7 +9,7 @@ import dev.cairn.pd.metadata.member.Member;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,15 +17,10 @@ import org.junit.jupiter.api.io.TempDir;
 /// PD members that come back at other addresses, and copies of their data directories.
 @Tag("full")
 final class AddressChangeTest {
-  private final LocalMembers members;
+  @AutoClose private final LocalMembers members;
 
   AddressChangeTest(@TempDir Path dir) {
     members = new LocalMembers(dir);
-  }
-
-  @AfterEach
-  void stop() {
-    members.close();
   }
 
   private void assertRefusedAsCopy(PdConfig copy) {

@@ -15,7 +15,7 @@ import kvproto.pdpb.AllocIDRequest;
 import kvproto.pdpb.GetMinTSRequest;
 import kvproto.pdpb.PDGrpc;
 import kvproto.pdpb.RequestHeader;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,15 +23,10 @@ import org.junit.jupiter.api.io.TempDir;
 /// `--force-new-cluster` on real PD members.
 @Tag("full")
 final class ForceNewClusterTest {
-  private final LocalMembers members;
+  @AutoClose private final LocalMembers members;
 
   ForceNewClusterTest(@TempDir Path dir) {
     members = new LocalMembers(dir);
-  }
-
-  @AfterEach
-  void stop() {
-    members.close();
   }
 
   private static PdConfig forcing(PdConfig config) {

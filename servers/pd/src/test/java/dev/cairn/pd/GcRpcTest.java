@@ -13,8 +13,6 @@ import dev.cairn.base.testing.OffsetClock;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.net.placement.FeedTotals;
-import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.URI;
@@ -22,16 +20,12 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import kvproto.etcdserverpb.KVGrpc;
 import kvproto.etcdserverpb.PutRequest;
 import kvproto.etcdserverpb.RangeRequest;
-import kvproto.metapb.Peer;
-import kvproto.metapb.Region;
-import kvproto.metapb.RegionEpoch;
 import kvproto.metapb.Store;
 import kvproto.pdpb.AdvanceGCSafePointRequest;
 import kvproto.pdpb.AdvanceGCSafePointResponse;
@@ -49,53 +43,34 @@ import kvproto.pdpb.KeyspaceScope;
 import kvproto.pdpb.PDGrpc;
 import kvproto.pdpb.PutStoreRequest;
 import kvproto.pdpb.RegionHeartbeatRequest;
-import kvproto.pdpb.RequestHeader;
 import kvproto.pdpb.SetGCBarrierRequest;
 import kvproto.pdpb.StoreHeartbeatRequest;
 import kvproto.pdpb.StoreStats;
 import kvproto.pdpb.UpdateGCSafePointRequest;
 import kvproto.pdpb.UpdateGCSafePointV2Request;
 import kvproto.pdpb.UpdateServiceSafePointV2Request;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// The GC calls against a real PD with one keyspace of each GC management type.
-final class GcRpcTest {
+final class GcRpcTest extends PdServerFixture {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final int CLUSTER = -1;
   private static final int UNIFIED = 0;
   private static final int OWN = 1;
   private static final String ETCD_KEY = "/tidb/store/gcworker/saved_safe_point";
   private static final String OWN_PREFIX = "/keyspaces/tidb/1";
-  private static final Region REGION =
-      Region.newBuilder()
-          .setId(2)
-          .setRegionEpoch(RegionEpoch.newBuilder().setConfVer(1).setVersion(1))
-          .addPeers(Peer.newBuilder().setId(3).setStoreId(1))
-          .build();
 
   private final OffsetClock clock = new OffsetClock(SystemEnv.create().clock());
 
-  @TempDir private Path dir;
-  private PdServer pd;
-  private ManagedChannel channel;
-  private PDGrpc.PDBlockingStub calls;
-  private RequestHeader header;
-
-  private void startPd() {
+  @Override
+  protected Env env() {
     var system = SystemEnv.create();
-    var env = new Env(clock, system.random(), system.disk(), system.loops());
-    pd = PdServer.start(env, PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0"));
-    channel = NettyChannelBuilder.forTarget(pd.clientAddress()).usePlaintext().build();
-    calls = PDGrpc.newBlockingStub(channel);
+    return new Env(clock, system.random(), system.disk(), system.loops());
   }
 
   @BeforeEach
   void start() throws IOException, InterruptedException {
-    startPd();
-    header = RequestHeader.newBuilder().setClusterId(pd.clusterId()).build();
     var store = Store.newBuilder().setId(1).setAddress(pd.clientAddress()).setVersion("8.5.0");
     calls.bootstrap(
         BootstrapRequest.newBuilder().setHeader(header).setStore(store).setRegion(REGION).build());
@@ -135,12 +110,6 @@ final class GcRpcTest {
 
     @Override
     public void onCompleted() {}
-  }
-
-  @AfterEach
-  void stop() {
-    channel.shutdownNow();
-    pd.close();
   }
 
   private String http(String method, String path, String json)

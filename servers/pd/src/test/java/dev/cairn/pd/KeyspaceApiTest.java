@@ -3,9 +3,6 @@ package dev.cairn.pd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.cairn.base.env.SystemEnv;
-import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -13,7 +10,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.nio.file.Path;
 import kvproto.apipb.KeyspaceIdentity;
 import kvproto.keyspacepb.GetAllKeyspacesRequest;
 import kvproto.keyspacepb.KeyspaceGrpc;
@@ -26,32 +22,16 @@ import kvproto.pdpb.ErrorType;
 import kvproto.pdpb.GetGCStateRequest;
 import kvproto.pdpb.KeyspaceScope;
 import kvproto.pdpb.PDGrpc;
-import kvproto.pdpb.RequestHeader;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Keyspace lookup over gRPC and keyspace management over HTTP.
-final class KeyspaceApiTest {
-  @TempDir private Path dir;
-  private PdServer pd;
-  private ManagedChannel channel;
-  private KeyspaceGrpc.KeyspaceBlockingStub calls;
-  private RequestHeader header;
+final class KeyspaceApiTest extends PdServerFixture {
+  private KeyspaceGrpc.KeyspaceBlockingStub keyspaces;
 
   @BeforeEach
   void start() {
-    pd = PdServer.start(SystemEnv.create(), PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0"));
-    channel = NettyChannelBuilder.forTarget(pd.clientAddress()).usePlaintext().build();
-    calls = KeyspaceGrpc.newBlockingStub(channel);
-    header = RequestHeader.newBuilder().setClusterId(pd.clusterId()).build();
-  }
-
-  @AfterEach
-  void stop() {
-    channel.shutdownNow();
-    pd.close();
+    keyspaces = KeyspaceGrpc.newBlockingStub(channel);
   }
 
   private HttpResponse<String> send(String method, String path, String body)
@@ -70,7 +50,7 @@ final class KeyspaceApiTest {
             .setHeader(header)
             .setName("DEFAULT")
             .setNamespace(NamespaceRef.newBuilder().setNamespaceName("other"));
-    assertThatThrownBy(() -> calls.loadKeyspace(byName.build()))
+    assertThatThrownBy(() -> keyspaces.loadKeyspace(byName.build()))
         .hasMessageContaining("does not support namespaces");
 
     var scope =
@@ -84,21 +64,21 @@ final class KeyspaceApiTest {
   @Test
   void clientsLearnTheIdOfTheirKeyspace() throws IOException, InterruptedException {
     var ask = LoadKeyspaceRequest.newBuilder().setHeader(header);
-    var found = calls.loadKeyspace(ask.setName("DEFAULT").build());
+    var found = keyspaces.loadKeyspace(ask.setName("DEFAULT").build());
     assertThat(found.getHeader().hasError()).isFalse();
     assertThat(found.getKeyspace().getId()).isZero();
     assertThat(found.getKeyspace().getState()).isEqualTo(KeyspaceState.ENABLED);
 
-    var missing = calls.loadKeyspace(ask.setName("shop").build());
+    var missing = keyspaces.loadKeyspace(ask.setName("shop").build());
     assertThat(missing.hasKeyspace()).isFalse();
     assertThat(missing.getHeader().getError().getType()).isEqualTo(ErrorType.ENTRY_NOT_FOUND);
 
     assertThat(send("POST", "/keyspaces", "{\"name\": \"shop\"}").body()).contains("\"id\" : 1");
-    assertThat(calls.loadKeyspace(ask.build()).getKeyspace().getId()).isEqualTo(1);
+    assertThat(keyspaces.loadKeyspace(ask.build()).getKeyspace().getId()).isEqualTo(1);
     var byId = LoadKeyspaceByIDRequest.newBuilder().setHeader(header).setId(1).build();
-    assertThat(calls.loadKeyspaceByID(byId).getKeyspace().getName()).isEqualTo("shop");
+    assertThat(keyspaces.loadKeyspaceByID(byId).getKeyspace().getName()).isEqualTo("shop");
     var all = GetAllKeyspacesRequest.newBuilder().setHeader(header).build();
-    assertThat(calls.getAllKeyspaces(all).getKeyspacesCount()).isEqualTo(2);
+    assertThat(keyspaces.getAllKeyspaces(all).getKeyspacesCount()).isEqualTo(2);
   }
 
   @Test
@@ -120,7 +100,7 @@ final class KeyspaceApiTest {
             .setHeader(header)
             .setId(1)
             .setState(KeyspaceState.TOMBSTONE);
-    assertThat(calls.updateKeyspaceState(change.build()).getHeader().getError().getMessage())
+    assertThat(keyspaces.updateKeyspaceState(change.build()).getHeader().getError().getMessage())
         .contains("cannot become tombstone");
   }
 }

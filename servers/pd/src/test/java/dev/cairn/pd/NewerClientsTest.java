@@ -3,71 +3,25 @@ package dev.cairn.pd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.base.env.SystemEnv;
-import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.StreamObserver;
-import java.nio.file.Path;
 import java.util.Queue;
 import java.util.concurrent.LinkedBlockingQueue;
 import kvproto.etcdserverpb.KVGrpc;
 import kvproto.etcdserverpb.PutRequest;
 import kvproto.meta_storagepb.GetRequest;
 import kvproto.meta_storagepb.MetaStorageGrpc;
-import kvproto.metapb.Peer;
-import kvproto.metapb.Region;
-import kvproto.metapb.RegionEpoch;
-import kvproto.metapb.Store;
-import kvproto.pdpb.BootstrapRequest;
 import kvproto.pdpb.DeleteGlobalGCBarrierRequest;
 import kvproto.pdpb.ErrorType;
 import kvproto.pdpb.GetAllKeyspacesGCStatesRequest;
 import kvproto.pdpb.PDGrpc;
 import kvproto.pdpb.QueryRegionRequest;
 import kvproto.pdpb.QueryRegionResponse;
-import kvproto.pdpb.RequestHeader;
 import kvproto.pdpb.SetGCBarrierRequest;
 import kvproto.pdpb.SetGlobalGCBarrierRequest;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// RPCs that only recent clients use.
-final class NewerClientsTest {
-  @TempDir private Path dir;
-  private PdServer pd;
-  private ManagedChannel channel;
-  private PDGrpc.PDBlockingStub calls;
-  private RequestHeader header;
-
-  @BeforeEach
-  void start() {
-    pd = PdServer.start(SystemEnv.create(), PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0"));
-    channel = NettyChannelBuilder.forTarget(pd.clientAddress()).usePlaintext().build();
-    calls = PDGrpc.newBlockingStub(channel);
-    header = RequestHeader.newBuilder().setClusterId(pd.clusterId()).build();
-  }
-
-  @AfterEach
-  void stop() {
-    channel.shutdownNow();
-    pd.close();
-  }
-
-  private BootstrapRequest bootstrap() {
-    var region =
-        Region.newBuilder()
-            .setId(2)
-            .setRegionEpoch(RegionEpoch.newBuilder().setConfVer(1).setVersion(1))
-            .addPeers(Peer.newBuilder().setId(3).setStoreId(1));
-    return BootstrapRequest.newBuilder()
-        .setHeader(header)
-        .setStore(Store.newBuilder().setId(1).setAddress("h1:20160").setVersion("8.5.0"))
-        .setRegion(region)
-        .build();
-  }
-
+final class NewerClientsTest extends PdServerFixture {
   private static <T> StreamObserver<T> into(Queue<T> responses) {
     return new StreamObserver<>() {
       @Override

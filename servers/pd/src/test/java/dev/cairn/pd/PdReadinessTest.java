@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.cairn.base.env.Env;
-import dev.cairn.base.env.Loop;
-import dev.cairn.base.env.Loops;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.testing.BlockableLoops;
 import dev.cairn.net.port.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -17,12 +16,8 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,7 +33,7 @@ final class PdReadinessTest {
   private static final int CHANGES = 200;
 
   private final HttpClient web = HttpClient.newHttpClient();
-  private final StallableLoops threads = new StallableLoops(SystemEnv.create().loops());
+  private final BlockableLoops threads = new BlockableLoops(SystemEnv.create().loops());
   private final PdServer first;
   private final PdServer second;
 
@@ -63,34 +58,6 @@ final class PdReadinessTest {
     second.close();
     first.close();
     web.close();
-  }
-
-  /// Real loops that a test can stall.
-  private record StallableLoops(Loops real, Map<String, Loop> open) implements Loops {
-    StallableLoops(Loops real) {
-      this(real, new ConcurrentHashMap<>());
-    }
-
-    Loop named(String name) {
-      return Objects.requireNonNull(open.get(name), name);
-    }
-
-    @Override
-    public Loop open(String name, Consumer<Throwable> onFatal) {
-      var loop = real.open(name, onFatal);
-      open.put(name, loop);
-      return loop;
-    }
-
-    @Override
-    public Pool pool(String name, int threads, int queueCapacity, Consumer<Throwable> onFatal) {
-      return real.pool(name, threads, queueCapacity, onFatal);
-    }
-
-    @Override
-    public void spawn(String name, Runnable task) {
-      real.spawn(name, task);
-    }
   }
 
   private HttpResponse<String> get(String path) {
@@ -118,25 +85,11 @@ final class PdReadinessTest {
         });
   }
 
-  private CountDownLatch stall(String name) {
-    var release = new CountDownLatch(1);
-    threads
-        .named(name)
-        .execute(() -> {
-          try {
-            release.await();
-          } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-          }
-        });
-    return release;
-  }
-
   /// Stalls the second member's apply thread and commits changes through the first. A pause can
   /// cause an election, which the stalled member may win; then this releases the thread and returns
   /// nothing.
   private Optional<CountDownLatch> tryToMakeSecondLag() {
-    var held = stall("pd-apply-0");
+    var held = threads.block("pd-apply-0");
     for (int i = 0; i < CHANGES; i++) {
       if (!post("/pd/api/v1/config", "{\"max-replicas\": %d}".formatted(1 + i % 2))) {
         held.countDown();
@@ -175,7 +128,7 @@ final class PdReadinessTest {
 
   @Test
   void stalledThreadIsReported() {
-    var held = stall("pd-leader");
+    var held = threads.block("pd-leader");
     try {
       awaitStatus("/ready/threads", 503);
       await()

@@ -10,14 +10,12 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
-import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthGrpc;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -39,7 +37,6 @@ import kvproto.metapb.RegionEpoch;
 import kvproto.metapb.Store;
 import kvproto.pdpb.AllocIDRequest;
 import kvproto.pdpb.BatchScanRegionsRequest;
-import kvproto.pdpb.BootstrapRequest;
 import kvproto.pdpb.CheckPolicy;
 import kvproto.pdpb.ErrorType;
 import kvproto.pdpb.GetAllStoresRequest;
@@ -73,42 +70,12 @@ import kvproto.pdpb.StoreStats;
 import kvproto.pdpb.SyncMaxTSRequest;
 import kvproto.pdpb.TsoRequest;
 import kvproto.pdpb.TsoResponse;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Tests against a real PD on a local port.
-final class PdServerTest {
+final class PdServerTest extends PdServerFixture {
   private final Env env = SystemEnv.create();
   private final HttpClient web = HttpClient.newHttpClient();
-
-  @TempDir private Path dir;
-  private PdServer pd;
-  private ManagedChannel channel;
-  private PDGrpc.PDBlockingStub calls;
-  private RequestHeader header;
-
-  @BeforeEach
-  void start() {
-    pd = PdServer.start(env, PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0"));
-    channel = channel();
-    calls = PDGrpc.newBlockingStub(channel);
-    header = RequestHeader.newBuilder().setClusterId(pd.clusterId()).build();
-  }
-
-  @AfterEach
-  void stop() {
-    channel.shutdownNow();
-    pd.close();
-  }
-
-  private ManagedChannel channel() {
-    return NettyChannelBuilder.forTarget(pd.clientAddress())
-        .usePlaintext()
-        .maxInboundMessageSize(64 << 20)
-        .build();
-  }
 
   @Test
   void getMembersNeedsNoClusterIdAndReturnsIt() {
@@ -578,27 +545,12 @@ final class PdServerTest {
   }
 
   private void restart() {
-    channel.shutdownNow();
-    pd.close();
-    pd = PdServer.start(env, PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0"));
-    channel = channel();
-    calls = PDGrpc.newBlockingStub(channel);
+    stop();
+    startPd();
   }
 
   private long allocate() {
     return calls.allocID(AllocIDRequest.newBuilder().setHeader(header).setCount(1).build()).getId();
-  }
-
-  private BootstrapRequest bootstrap() {
-    return BootstrapRequest.newBuilder()
-        .setHeader(header)
-        .setStore(Store.newBuilder().setId(1).setAddress("h1:20160").setVersion("8.5.0"))
-        .setRegion(
-            Region.newBuilder()
-                .setId(2)
-                .setRegionEpoch(RegionEpoch.newBuilder().setConfVer(1).setVersion(1))
-                .addPeers(Peer.newBuilder().setId(3).setStoreId(1)))
-        .build();
   }
 
   private HttpResponse<String> get(String path) throws IOException, InterruptedException {

@@ -5,11 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.cairn.base.env.SystemEnv;
-import io.grpc.ManagedChannel;
 import io.grpc.StatusException;
-import io.grpc.netty.NettyChannelBuilder;
-import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
@@ -27,7 +23,6 @@ import kvproto.meta_storagepb.WatchResponse;
 import kvproto.pdpb.EventType;
 import kvproto.pdpb.GlobalConfigItem;
 import kvproto.pdpb.LoadGlobalConfigRequest;
-import kvproto.pdpb.PDGrpc;
 import kvproto.pdpb.StoreGlobalConfigRequest;
 import kvproto.pdpb.WatchGlobalConfigRequest;
 import kvproto.resource_manager.Consumption;
@@ -43,31 +38,18 @@ import kvproto.resource_manager.ResourceManagerGrpc;
 import kvproto.resource_manager.RunawayAction;
 import kvproto.resource_manager.TokenBucketsRequest;
 import kvproto.tikvpb.TikvGrpc;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// The services that TiDB needs to start: MetaStorage, resource groups and global config.
-final class TidbServicesTest {
-  @TempDir private Path dir;
-  private PdServer pd;
-  private ManagedChannel channel;
+final class TidbServicesTest extends PdServerFixture {
   private MetaStorageGrpc.MetaStorageBlockingStub storage;
   private ResourceManagerGrpc.ResourceManagerBlockingStub groups;
 
   @BeforeEach
-  void start() {
-    pd = PdServer.start(SystemEnv.create(), PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0"));
-    channel = NettyChannelBuilder.forTarget(pd.clientAddress()).usePlaintext().build();
+  void connect() {
     storage = MetaStorageGrpc.newBlockingStub(channel);
     groups = ResourceManagerGrpc.newBlockingStub(channel);
-  }
-
-  @AfterEach
-  void stop() {
-    channel.shutdownNow();
-    pd.close();
   }
 
   private PutResponse put(String key, String value) {
@@ -203,7 +185,8 @@ final class TidbServicesTest {
     var elsewhere = group("other", g -> g.getKeyspaceIdBuilder().setValue(7));
     assertThat(groups.addResourceGroup(elsewhere).hasError()).isFalse();
     stop();
-    start();
+    startPd();
+    connect();
     assertThat(get("reports").getGroup()).isEqualTo(killing.getGroup());
     assertThat(names(-1)).containsExactly("default", "reports");
     assertThat(names(7)).containsExactly("default", "other");
@@ -240,7 +223,6 @@ final class TidbServicesTest {
 
   @Test
   void globalConfigIsStoredLoadedAndWatched() {
-    var calls = PDGrpc.newBlockingStub(channel);
     var item = GlobalConfigItem.newBuilder().setName("source_id").setValue("1");
     var store = StoreGlobalConfigRequest.newBuilder().addChanges(item);
     calls.storeGlobalConfig(store.build());

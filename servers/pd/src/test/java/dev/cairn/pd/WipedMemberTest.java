@@ -7,7 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import kvproto.pdpb.GetMembersRequest;
 import kvproto.pdpb.PDGrpc;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,15 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 /// An initial member that starts with its old flags and an emptied or restored data directory.
 @Tag("full")
 final class WipedMemberTest {
-  private final LocalMembers members;
+  @AutoClose private final LocalMembers members;
 
   WipedMemberTest(@TempDir Path dir) {
     members = new LocalMembers(dir);
-  }
-
-  @AfterEach
-  void stop() {
-    members.close();
   }
 
   /// Without a leader, no heartbeat shows the member what it has acknowledged.

@@ -26,7 +26,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +37,7 @@ final class PdWaitTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final Duration CALL_TIMEOUT = Duration.ofMillis(300);
 
-  private final FakePd pd = new FakePd();
+  @AutoClose private final FakePd pd = new FakePd();
   private final HostPort status = new HostPort("127.0.0.1", FreePorts.next());
   private final StoreServerConfig config;
 
@@ -49,11 +49,6 @@ final class PdWaitTest {
             .withDataDir(root);
     var timeout = "pd.call-timeout = \"" + CALL_TIMEOUT.toMillis() + "ms\"";
     config = ConfigBinder.bind(base, ConfigSource.toml("test", timeout));
-  }
-
-  @AfterEach
-  void close() {
-    pd.close();
   }
 
   private CompletableFuture<StoreServer> start() {

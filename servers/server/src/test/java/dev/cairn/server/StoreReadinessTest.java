@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.base.testing.BlockableLoops;
 import dev.cairn.base.testing.OffsetClock;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.EventLoops;

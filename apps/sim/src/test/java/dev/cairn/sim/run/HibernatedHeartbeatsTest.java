@@ -3,22 +3,17 @@ package dev.cairn.sim.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.pd.cluster.RegionInfo;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// What PD learns from Regions that hibernate.
 @ExtendWith(QuietLogsExtension.class)
 final class HibernatedHeartbeatsTest {
-  private final IdleCluster cluster = new IdleCluster();
+  @AutoClose private final IdleCluster cluster = new IdleCluster();
 
   HibernatedHeartbeatsTest() {
     cluster.until("all Regions hibernate", this::allHibernate);
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
   }
 
   private boolean allHibernate() {

@@ -14,7 +14,7 @@ import dev.cairn.store.region.LocalStateStorage;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -24,18 +24,13 @@ final class MergeRacesTest {
   private static final int LEADING = 0;
   private static final int LAGGING = 2;
 
-  private final IdleCluster cluster = new IdleCluster();
+  @AutoClose private final IdleCluster cluster = new IdleCluster();
   private final long source = cluster.regions().get(0).id();
   private final long target = cluster.regions().get(1).id();
   private final long third = cluster.regions().get(2).id();
 
   MergeRacesTest() {
     List.of(source, target, third).forEach(id -> transferLeader(id, LEADING));
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
   }
 
   @Test

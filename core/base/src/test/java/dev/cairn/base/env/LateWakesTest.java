@@ -8,13 +8,14 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /// Submitted tasks run even when the submitting thread defers wake-ups.
 final class LateWakesTest {
   private static final int ROUNDS = 200;
 
+  @AutoClose
   private final Loop loop =
       SystemEnv.create()
           .loops()
@@ -23,11 +24,6 @@ final class LateWakesTest {
               thrown -> {
                 throw new AssertionError(thrown);
               });
-
-  @AfterEach
-  void close() {
-    loop.close();
-  }
 
   /// Submits a task from a thread that defers wake-ups.
   private void assertTaskRuns(Executor endOfTurn, Runnable turn) throws InterruptedException {

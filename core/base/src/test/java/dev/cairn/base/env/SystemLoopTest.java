@@ -10,7 +10,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -20,12 +20,7 @@ final class SystemLoopTest {
   private static final Duration NEVER = Duration.ofDays(1);
 
   private final LinkedBlockingQueue<Throwable> failures = new LinkedBlockingQueue<>();
-  private final Loop loop = new SystemLoops().open("tested", failures::add);
-
-  @AfterEach
-  void end() {
-    loop.close();
-  }
+  @AutoClose private final Loop loop = new SystemLoops().open("tested", failures::add);
 
   /// Waits until the loop has run all queued tasks.
   private void drain() throws InterruptedException {

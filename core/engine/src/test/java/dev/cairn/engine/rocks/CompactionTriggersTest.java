@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,7 +22,7 @@ import org.rocksdb.RocksDBException;
 final class CompactionTriggersTest {
   private static final int KEYS = 100_000;
 
-  private RocksEngine engine;
+  @AutoClose private RocksEngine engine;
 
   @BeforeEach
   void writeOneFile(@TempDir Path directory) throws RocksDBException {
@@ -37,11 +37,6 @@ final class CompactionTriggersTest {
       engine.write(batch);
     }
     engine.flush();
-  }
-
-  @AfterEach
-  void close() {
-    engine.close();
   }
 
   @Test

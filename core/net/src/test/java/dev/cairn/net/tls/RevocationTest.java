@@ -24,7 +24,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +39,7 @@ final class RevocationTest {
   private TestCertificateAuthority authority;
   private Tls serverTls;
   private Revocations revocations;
-  private StatusServer server;
+  @AutoClose private StatusServer server;
 
   @BeforeEach
   void start() throws Exception {
@@ -53,11 +53,6 @@ final class RevocationTest {
             List.of(
                 StatusRoutes.status(), RevocationRoute.of(RevocationRoute.PD_PREFIX, revocations)),
             env.loops());
-  }
-
-  @AfterEach
-  void stop() {
-    server.close();
   }
 
   private Tls identity(String name) throws Exception {

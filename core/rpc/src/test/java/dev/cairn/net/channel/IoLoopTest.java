@@ -6,18 +6,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class IoLoopTest {
-  private final EventLoops threads = EventLoops.open("test", 1);
+  @AutoClose private final EventLoops threads = EventLoops.open("test", 1);
   private final CompletableFuture<Throwable> fatal = new CompletableFuture<>();
   private final List<String> done = new CopyOnWriteArrayList<>();
-
-  @AfterEach
-  void close() {
-    threads.close();
-  }
 
   @Test
   void closingWaitsForQueuedTasksAndDropsLaterOnes() {

@@ -49,7 +49,7 @@ import kvproto.backup.CipherInfo;
 import kvproto.backup.File;
 import kvproto.encryptionpb.EncryptionMethod;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -59,7 +59,7 @@ final class SstExporterTest {
 
   @TempDir private Path dir;
   private final Env env = SystemEnv.create();
-  private final Engine engine = new MemoryEngine(env.disk(), MemoryOptions.WITHOUT_WAL);
+  @AutoClose private final Engine engine = new MemoryEngine(env.disk(), MemoryOptions.WITHOUT_WAL);
   private final ManualLoop loop = new ManualLoop();
   private final Throttle throttle = new Throttle(0, loop.clock(), loop, _ -> {});
   private KeyRange range = KeyRange.ALL;
@@ -68,11 +68,6 @@ final class SstExporterTest {
   private List<HistoryBreak> breaks = List.of();
   private Compression compression = Compression.ZSTD;
   private BrCipher cipher = BrCipher.PLAINTEXT;
-
-  @AfterEach
-  void close() {
-    engine.close();
-  }
 
   @Test
   void eachLiveKeyIsWrittenOnceWithItsOriginalTimestamps() {

@@ -18,19 +18,15 @@ import dev.cairn.mvcc.record.WriteRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class RawScannerTest {
   private static final Key TXN_KEY = StoredKeys.of("key".getBytes(UTF_8));
 
+  @AutoClose
   private final Engine engine =
       new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
-
-  @AfterEach
-  void close() {
-    engine.close();
-  }
 
   @Test
   void inApiV1TheValuesOfCommittedAndLockedTransactionsAreNotRaw() {

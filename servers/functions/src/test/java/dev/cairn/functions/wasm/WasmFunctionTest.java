@@ -15,20 +15,15 @@ import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import kvproto.cairnpb.FunctionDefinition;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class WasmFunctionTest {
   private static final long MEMORY = 1 << 20;
-  private final Loop watchdog = SystemEnv.create().loops().open("watchdog", _ -> {});
+  @AutoClose private final Loop watchdog = SystemEnv.create().loops().open("watchdog", _ -> {});
   private final TestRegion region = new TestRegion(RawFormat.V1);
-
-  @AfterEach
-  void close() {
-    watchdog.close();
-  }
 
   @ParameterizedTest
   @CsvSource(

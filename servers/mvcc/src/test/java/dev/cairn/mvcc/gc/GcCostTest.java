@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,14 +27,9 @@ final class GcCostTest {
   /// A span is read twice, the second time under a confirmed read.
   private static final long ONE_SPAN_MAX = 2 * (SPAN + 2);
 
-  private final GcTestRegion data = new GcTestRegion();
+  @AutoClose private final GcTestRegion data = new GcTestRegion();
   private final GcTestStore store =
       new GcTestStore(data, data.follow(new GarbageIndex(SPAN, 1 << 20)));
-
-  @AfterEach
-  void close() {
-    data.close();
-  }
 
   private static String key(int number) {
     return "key-%05d".formatted(number);

@@ -14,14 +14,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class GcRunnerTest {
   private static final Duration INTERVAL = Duration.ofSeconds(30);
 
   private final ManualLoop loop = new ManualLoop();
-  private final GcTestRegion region = new GcTestRegion();
+  @AutoClose private final GcTestRegion region = new GcTestRegion();
   private long safePoint = 100;
   private Map<Integer, Long> keyspaces = Map.of();
   private final GcRunner sweep =
@@ -37,11 +37,6 @@ final class GcRunnerTest {
 
   GcRunnerTest() {
     sweep.start();
-  }
-
-  @AfterEach
-  void close() {
-    region.close();
   }
 
   /// Runs one round to its end and returns the number of pauses.

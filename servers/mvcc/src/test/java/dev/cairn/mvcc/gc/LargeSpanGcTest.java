@@ -7,7 +7,7 @@ import dev.cairn.base.tso.Timestamps;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /// The cost of a round when the index is small for the data, as in a large store.
@@ -15,12 +15,7 @@ final class LargeSpanGcTest {
   private static final int KEYS = 40_000;
   private static final long DAY = Timestamps.ofMillis(Duration.ofDays(1).toMillis());
 
-  private final GcTestRegion data = new GcTestRegion();
-
-  @AfterEach
-  void close() {
-    data.close();
-  }
+  @AutoClose private final GcTestRegion data = new GcTestRegion();
 
   private void update(int count, long commitTs) {
     IntStream.range(0, count)

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +19,7 @@ final class LongGcRoundTest {
   private static final int COLD_KEYS = 60_000;
   private static final int HOT_VERSIONS = 1_000;
 
-  private final GcTestRegion region = new GcTestRegion();
+  @AutoClose private final GcTestRegion region = new GcTestRegion();
   private final ManualLoop loop = new ManualLoop();
   private long safePoint = 100;
   private final GcRunner runner =
@@ -38,11 +38,6 @@ final class LongGcRoundTest {
     IntStream.range(0, COLD_KEYS).forEach(i -> region.put("cold" + i, 10, "v"));
     runner.start();
     loop.runTimer();
-  }
-
-  @AfterEach
-  void close() {
-    region.close();
   }
 
   @Test

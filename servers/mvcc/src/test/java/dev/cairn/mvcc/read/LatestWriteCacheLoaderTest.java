@@ -11,7 +11,7 @@ import dev.cairn.engine.Engine;
 import dev.cairn.engine.memory.MemoryEngine;
 import dev.cairn.engine.memory.MemoryOptions;
 import dev.cairn.mvcc.record.StoredKeys;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /// Loading the cache when a store starts with existing data.
@@ -19,14 +19,11 @@ final class LatestWriteCacheLoaderTest {
   private static final long STARTED = Timestamps.ofMillis(1_800_000_000_000L);
   private static final int KEYS = 5_000;
 
+  @AutoClose
   private final Engine engine =
       new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
-  private final ManualLoop loop = new ManualLoop();
 
-  @AfterEach
-  void close() {
-    engine.close();
-  }
+  private final ManualLoop loop = new ManualLoop();
 
   private static Key key(int number) {
     return StoredKeys.of(Key.of("k%05d".formatted(number)).bytes());

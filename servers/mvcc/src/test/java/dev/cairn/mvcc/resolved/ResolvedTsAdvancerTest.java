@@ -32,13 +32,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /// Runs on a store that leads the keys below `m` and from `t` on.
 final class ResolvedTsAdvancerTest {
+  @AutoClose
   private final Engine engine =
       new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
+
   private final ConcurrencyManager memory = new ConcurrencyManager();
   private final ManualLoop loop = new ManualLoop();
   private final List<Long> reported = new ArrayList<>();
@@ -68,11 +70,6 @@ final class ResolvedTsAdvancerTest {
   ResolvedTsAdvancerTest() {
     watch.start();
     put(ColumnFamily.WRITE, Key.of("committed long ago"), new byte[0]);
-  }
-
-  @AfterEach
-  void close() {
-    engine.close();
   }
 
   private record View(Reads reads, KeyRange range, long flashback) implements RegionView {

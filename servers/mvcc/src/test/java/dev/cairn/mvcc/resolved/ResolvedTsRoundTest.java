@@ -16,7 +16,7 @@ import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.PairClassifier;
 import dev.cairn.mvcc.record.SharedLock;
 import dev.cairn.mvcc.record.StoredKeys;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -25,14 +25,11 @@ final class ResolvedTsRoundTest {
   private static final long NOW = 100;
   private static final PairClassifier CLASSIFIER = new PairClassifier(RawFormat.V1);
 
+  @AutoClose
   private final Engine engine =
       new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
-  private final ConcurrencyManager memory = new ConcurrencyManager();
 
-  @AfterEach
-  void close() {
-    engine.close();
-  }
+  private final ConcurrencyManager memory = new ConcurrencyManager();
 
   private static Key key(String key) {
     return StoredKeys.of(Key.of(key).bytes());

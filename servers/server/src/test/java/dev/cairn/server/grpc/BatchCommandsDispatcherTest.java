@@ -33,21 +33,16 @@ import kvproto.tikvpb.BatchCommandsRequest.Request;
 import kvproto.tikvpb.BatchCommandsResponse;
 import kvproto.tikvpb.BatchCommandsResponse.Response;
 import kvproto.tikvpb.TikvGrpc;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class BatchCommandsDispatcherTest {
-  private final GrpcTestServer store = GrpcTestServer.withExtensions(RawFormat.V1);
+  @AutoClose private final GrpcTestServer store = GrpcTestServer.withExtensions(RawFormat.V1);
   private final ResponseCollector responses = new ResponseCollector();
   private final StreamObserver<BatchCommandsRequest> requests =
       TikvGrpc.newStub(store.channel).batchCommands(responses);
-
-  @AfterEach
-  void close() {
-    store.close();
-  }
 
   /// Collects the response messages.
   private static final class ResponseCollector implements StreamObserver<BatchCommandsResponse> {
@@ -96,6 +91,15 @@ final class BatchCommandsDispatcherTest {
     }
   }
 
+  /// Sends one message, whose commands have consecutive ids.
+  private void send(long firstId, Request... commands) {
+    var message = BatchCommandsRequest.newBuilder();
+    for (int i = 0; i < commands.length; i++) {
+      message.addRequests(commands[i]).addRequestIds(firstId + i);
+    }
+    requests.onNext(message.build());
+  }
+
   private static Request get(Context context, String key) {
     return Request.newBuilder()
         .setRawGet(RawGetRequest.newBuilder().setContext(context).setKey(bytes(key)))
@@ -124,16 +128,13 @@ final class BatchCommandsDispatcherTest {
 
   @Test
   void notificationCommandsGetAResponse() throws InterruptedException {
-    requests.onNext(
-        BatchCommandsRequest.newBuilder()
-            .addRequests(
-                Request.newBuilder()
-                    .setGetHealthFeedback(GetHealthFeedbackRequest.getDefaultInstance()))
-            .addRequestIds(1)
-            .addRequests(
-                Request.newBuilder()
-                    .setBroadcastTxnStatus(BroadcastTxnStatusRequest.getDefaultInstance()))
-            .addRequestIds(2)
+    send(
+        1,
+        Request.newBuilder()
+            .setGetHealthFeedback(GetHealthFeedbackRequest.getDefaultInstance())
+            .build(),
+        Request.newBuilder()
+            .setBroadcastTxnStatus(BroadcastTxnStatusRequest.getDefaultInstance())
             .build());
     var both = responses.take(2);
     var health = Objects.requireNonNull(both.get(1L)).getGetHealthFeedback().getHealthFeedback();
@@ -145,15 +146,7 @@ final class BatchCommandsDispatcherTest {
   @Test
   void aSlowCommandDoesNotDelayOthers() throws InterruptedException {
     store.kv.holdWrites(true);
-    requests.onNext(
-        BatchCommandsRequest.newBuilder()
-            .addRequests(put("k", "slow"))
-            .addRequestIds(1)
-            .addRequests(get(context(), "k"))
-            .addRequestIds(2)
-            .addRequests(put("l", "slow too"))
-            .addRequestIds(3)
-            .build());
+    send(1, put("k", "slow"), get(context(), "k"), put("l", "slow too"));
     assertThat(responses.take(1)).containsOnlyKeys(2L);
     store.kv.releaseLast();
     assertThat(responses.take(1)).containsOnlyKeys(3L);
@@ -164,18 +157,11 @@ final class BatchCommandsDispatcherTest {
   @Test
   void aDrainedStreamAnswersWhatItStartedAndStartsNothingElse() throws InterruptedException {
     store.kv.holdWrites(true);
-    requests.onNext(
-        BatchCommandsRequest.newBuilder()
-            .addRequests(put("k", "started"))
-            .addRequestIds(1)
-            .addRequests(get(context(), "k"))
-            .addRequestIds(2)
-            .build());
+    send(1, put("k", "started"), get(context(), "k"));
     assertThat(responses.take(1)).containsOnlyKeys(2L);
     store.kv.holdWrites(false);
     store.service.drainStreams(Duration.ZERO);
-    requests.onNext(
-        BatchCommandsRequest.newBuilder().addRequests(put("late", "v")).addRequestIds(3).build());
+    send(3, put("late", "v"));
     // The connection is ordered, so the late command has arrived once this returns.
     var late = RawGetRequest.newBuilder().setContext(context()).setKey(bytes("late")).build();
     assertThat(store.client().rawGet(late).getNotFound()).isTrue();
@@ -190,19 +176,11 @@ final class BatchCommandsDispatcherTest {
 
   @Test
   void anUnsupportedCommandGetsAnErrorAndTheStreamContinues() throws InterruptedException {
-    requests.onNext(
-        BatchCommandsRequest.newBuilder()
-            .addRequests(Request.newBuilder().setGC(GCRequest.getDefaultInstance()))
-            .addRequestIds(5)
-            .build());
+    send(5, Request.newBuilder().setGC(GCRequest.getDefaultInstance()).build());
     var nothing = responses.take(1);
     assertThat(Objects.requireNonNull(nothing.get(5L)).getGC().getError().getAbort())
         .isEqualTo("Cairn does not support the command KvGC");
-    requests.onNext(
-        BatchCommandsRequest.newBuilder()
-            .addRequests(get(context(), "k"))
-            .addRequestIds(7)
-            .build());
+    send(7, get(context(), "k"));
     assertThat(responses.take(1).get(7L)).satisfies(one -> assertThat(one.hasRawGet()).isTrue());
   }
 
@@ -223,8 +201,7 @@ final class BatchCommandsDispatcherTest {
     for (var field : Request.getDescriptor().getFields()) {
       var command = Request.newBuilder();
       command.setField(field, command.newBuilderForField(field).build());
-      requests.onNext(
-          BatchCommandsRequest.newBuilder().addRequests(command).addRequestIds(1).build());
+      send(1, command.build());
       var response = Objects.requireNonNull(responses.take(1).get(1L));
       assertThat(response.getCmdCase().name()).isEqualTo(command.getCmdCase().name());
     }
@@ -233,21 +210,11 @@ final class BatchCommandsDispatcherTest {
   @Test
   void badCommandsGetTheirErrorsAndTheStreamContinues() throws InterruptedException {
     store.kv.throwFrom(new IllegalStateException("a bug"));
-    requests.onNext(
-        BatchCommandsRequest.newBuilder()
-            .addRequests(get(context(), "k"))
-            .addRequestIds(1)
-            .build());
+    send(1, get(context(), "k"));
     assertThat(Objects.requireNonNull(responses.take(1).get(1L)).getRawGet().getError())
         .contains("internal error", "a bug");
     store.kv.throwFrom(null);
-    requests.onNext(
-        BatchCommandsRequest.newBuilder()
-            .addRequests(get(Context.getDefaultInstance(), "k"))
-            .addRequestIds(2)
-            .addRequests(get(context(), "a"))
-            .addRequestIds(3)
-            .build());
+    send(2, get(Context.getDefaultInstance(), "k"), get(context(), "a"));
     var errors = responses.take(2);
     assertThat(
             Objects.requireNonNull(errors.get(2L)).getRawGet().getRegionError().hasStoreNotMatch())
@@ -261,8 +228,7 @@ final class BatchCommandsDispatcherTest {
   void aWriteWhoseHandlerThrowsFailsTheStreamBecauseItMayHaveBeenApplied()
       throws InterruptedException {
     store.kv.throwFrom(new IllegalStateException("a bug"));
-    requests.onNext(
-        BatchCommandsRequest.newBuilder().addRequests(put("k", "v")).addRequestIds(1).build());
+    send(1, put("k", "v"));
     var end = responses.end();
     assertThat(end.getCode()).isEqualTo(Status.Code.INTERNAL);
     assertThat(end.getDescription()).contains("a bug");
@@ -275,11 +241,7 @@ final class BatchCommandsDispatcherTest {
       throws InterruptedException {
     store.kv.isCold = _ -> true;
     store.kv.disk = CompletableFuture.failedFuture(new IllegalStateException("a bug"));
-    requests.onNext(
-        BatchCommandsRequest.newBuilder()
-            .addRequests(get(context(), "k"))
-            .addRequestIds(1)
-            .build());
+    send(1, get(context(), "k"));
     var error = Objects.requireNonNull(responses.take(1).get(1L)).getRawGet().getRegionError();
     assertThat(error.getUndeterminedResult().getMessage()).contains("a bug");
     var commit =
@@ -288,11 +250,7 @@ final class BatchCommandsDispatcherTest {
             .setStartVersion(10)
             .setCommitVersion(11)
             .addKeys(bytes("c"));
-    requests.onNext(
-        BatchCommandsRequest.newBuilder()
-            .addRequests(Request.newBuilder().setCommit(commit))
-            .addRequestIds(2)
-            .build());
+    send(2, Request.newBuilder().setCommit(commit).build());
     assertThat(responses.end().getDescription()).contains("undetermined", "a bug");
     store.awaitMemoryReleased();
   }
@@ -326,24 +284,17 @@ final class BatchCommandsDispatcherTest {
 
   @Test
   void anotherClustersCommandEndsTheStream() throws InterruptedException {
-    requests.onNext(
-        BatchCommandsRequest.newBuilder()
-            .addRequests(get(contextBuilder().setClusterId(5).build(), "k"))
-            .addRequestIds(1)
-            .build());
+    send(1, get(contextBuilder().setClusterId(5).build(), "k"));
     assertThat(responses.end().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
   }
 
   @Test
   void emptyCommandsMeasureTheStream() throws InterruptedException {
     var delayed = BatchCommandsEmptyRequest.newBuilder().setTestId(42).setDelayTime(5).build();
-    requests.onNext(
-        BatchCommandsRequest.newBuilder()
-            .addRequests(Request.newBuilder().setEmpty(delayed))
-            .addRequestIds(1)
-            .addRequests(Request.newBuilder().setEmpty(delayed.toBuilder().setDelayTime(0)))
-            .addRequestIds(2)
-            .build());
+    send(
+        1,
+        Request.newBuilder().setEmpty(delayed).build(),
+        Request.newBuilder().setEmpty(delayed.toBuilder().setDelayTime(0)).build());
     var both = responses.take(2);
     assertThat(both.keySet()).containsExactly(2L, 1L);
     assertThat(Objects.requireNonNull(both.get(1L)).getEmpty().getTestId()).isEqualTo(42);
@@ -352,8 +303,7 @@ final class BatchCommandsDispatcherTest {
   @Test
   void aHalfClosedStreamGetsAllItsResponses() throws InterruptedException {
     store.kv.holdWrites(true);
-    requests.onNext(
-        BatchCommandsRequest.newBuilder().addRequests(put("k", "v")).addRequestIds(1).build());
+    send(1, put("k", "v"));
     while (store.kv.heldCount() == 0) {
       Thread.onSpinWait();
     }
@@ -366,8 +316,7 @@ final class BatchCommandsDispatcherTest {
   @Test
   void responsesToACancelledStreamAreDropped() throws InterruptedException {
     store.kv.holdWrites(true);
-    requests.onNext(
-        BatchCommandsRequest.newBuilder().addRequests(put("k", "v")).addRequestIds(1).build());
+    send(1, put("k", "v"));
     var alone = TikvGrpc.newFutureStub(store.channel).rawPut(put("l", "w").getRawPut());
     while (store.kv.heldCount() < 2) {
       Thread.onSpinWait();
@@ -391,8 +340,7 @@ final class BatchCommandsDispatcherTest {
     var value = "x".repeat(2000);
     int messages = 100;
     int each = 200;
-    requests.onNext(
-        BatchCommandsRequest.newBuilder().addRequests(put("k", value)).addRequestIds(1).build());
+    send(1, put("k", value));
     assertThat(responses.take(1)).hasSize(1);
     for (int m = 0; m < messages; m++) {
       var message = BatchCommandsRequest.newBuilder();
@@ -423,13 +371,7 @@ final class BatchCommandsDispatcherTest {
             .setStartVersion(10)
             .setCommitVersion(11)
             .addKeys(bytes("c"));
-    requests.onNext(
-        BatchCommandsRequest.newBuilder()
-            .addRequests(Request.newBuilder().setCommit(commit))
-            .addRequestIds(1)
-            .addRequests(put("k", "v"))
-            .addRequestIds(2)
-            .build());
+    send(1, Request.newBuilder().setCommit(commit).build(), put("k", "v"));
     assertThat(responses.message().getRequestIdsList()).containsExactly(2L);
     var end = responses.end();
     assertThat(end.getCode()).isEqualTo(Status.Code.UNAVAILABLE);
@@ -440,26 +382,19 @@ final class BatchCommandsDispatcherTest {
   @Test
   void theEnvelopeCarriesTheSlowScoreAtFirstAndOnRequest() throws InterruptedException {
     store.slowScore = 85;
-    requests.onNext(
-        BatchCommandsRequest.newBuilder().addRequests(put("k", "v")).addRequestIds(1).build());
+    send(1, put("k", "v"));
     assertThat(responses.message().getHealthFeedback().getSlowScore()).isEqualTo(85);
     store.slowScore = 3;
     var ask =
         Request.newBuilder().setGetHealthFeedback(GetHealthFeedbackRequest.getDefaultInstance());
-    requests.onNext(BatchCommandsRequest.newBuilder().addRequests(ask).addRequestIds(2).build());
+    send(2, ask.build());
     assertThat(responses.message().getHealthFeedback().getSlowScore()).isEqualTo(3);
   }
 
   @Test
   void aCommandThatIsStuckOnTheDiskFailsTheStream() throws InterruptedException {
     store.kv.holdWrites(true);
-    requests.onNext(
-        BatchCommandsRequest.newBuilder()
-            .addRequests(put("k", "v"))
-            .addRequestIds(1)
-            .addRequests(get(context(), "k"))
-            .addRequestIds(2)
-            .build());
+    send(1, put("k", "v"), get(context(), "k"));
     assertThat(responses.take(1)).containsOnlyKeys(2L);
     store.inFlight.abort(_ -> true);
     assertThat(responses.end().getCode()).isEqualTo(Status.Code.UNAVAILABLE);

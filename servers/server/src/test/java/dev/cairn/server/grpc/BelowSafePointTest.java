@@ -12,23 +12,18 @@ import kvproto.kvrpcpb.Mutation;
 import kvproto.kvrpcpb.PessimisticLockRequest;
 import kvproto.kvrpcpb.PrepareFlashbackToVersionRequest;
 import kvproto.kvrpcpb.ScanRequest;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class BelowSafePointTest {
-  private final GrpcTestServer store = new GrpcTestServer();
+  @AutoClose private final GrpcTestServer store = new GrpcTestServer();
   private final TxnRequestSender txn = new TxnRequestSender(store.client(), context());
 
   @BeforeEach
   void runGc() {
     txn.put(10, "1", "d");
     store.kv.safePoints = GcSafePoints.of(50);
-  }
-
-  @AfterEach
-  void close() {
-    store.close();
   }
 
   private void assertRefused(String error) {

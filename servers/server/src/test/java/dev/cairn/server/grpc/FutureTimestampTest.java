@@ -14,7 +14,7 @@ import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.Mutation;
 import kvproto.kvrpcpb.PessimisticLockRequest;
 import kvproto.kvrpcpb.ScanLockRequest;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -24,14 +24,10 @@ final class FutureTimestampTest {
   private static final long NOW = Timestamps.ofMillis(1_800_000_000_000L);
   private static final long FUTURE = NOW + Timestamps.ofMillis(3_600_000);
 
+  @AutoClose("closeAndCheck")
   private final GrpcTestServer store = new GrpcTestServer();
-  private final TxnRequestSender txn = new TxnRequestSender(store.client(), context());
 
-  @AfterEach
-  void close() {
-    store.close();
-    assertThat(store.unexpected).isEmpty();
-  }
+  private final TxnRequestSender txn = new TxnRequestSender(store.client(), context());
 
   @BeforeEach
   void setPdTime() {

@@ -21,7 +21,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import kvproto.kvrpcpb.RawGetRequest;
 import kvproto.kvrpcpb.RawPutRequest;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class GrpcServerTest {
@@ -30,12 +30,7 @@ final class GrpcServerTest {
   private static final int FRAME_GO_AWAY = 7;
   private static final int FLAG_ACK = 1;
 
-  private final GrpcTestServer store = new GrpcTestServer();
-
-  @AfterEach
-  void close() {
-    store.close();
-  }
+  @AutoClose private final GrpcTestServer store = new GrpcTestServer();
 
   private ServingStatus health() {
     return HealthGrpc.newBlockingStub(store.channel)

@@ -1,5 +1,6 @@
 package dev.cairn.server.grpc;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -360,6 +361,12 @@ public final class GrpcTestServer implements AutoCloseable {
     } catch (IOException broken) {
       throw new UncheckedIOException(broken);
     }
+  }
+
+  /// Also fails the test if a handler or a thread has thrown.
+  void closeAndCheck() {
+    close();
+    assertThat(unexpected).isEmpty();
   }
 
   private static final class NoRaft implements RaftInbound {

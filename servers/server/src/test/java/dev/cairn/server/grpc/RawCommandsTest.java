@@ -24,12 +24,14 @@ import kvproto.kvrpcpb.RawPutRequest;
 import kvproto.kvrpcpb.RawPutResponse;
 import kvproto.kvrpcpb.RawScanRequest;
 import kvproto.tikvpb.TikvGrpc;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 final class RawCommandsTest {
+  @AutoClose("closeAndCheck")
   private final GrpcTestServer store = new GrpcTestServer();
+
   private final TikvGrpc.TikvBlockingStub client = store.client();
 
   @BeforeEach
@@ -38,12 +40,6 @@ final class RawCommandsTest {
     put("d", "2");
     put("e", "");
     put("f", "4");
-  }
-
-  @AfterEach
-  void close() {
-    assertThat(store.unexpected).isEmpty();
-    store.close();
   }
 
   private void put(String key, String value) {

@@ -35,7 +35,7 @@ import kvproto.kvrpcpb.RawGetResponse;
 import kvproto.kvrpcpb.RawPutRequest;
 import kvproto.kvrpcpb.RawScanRequest;
 import kvproto.tikvpb.TikvGrpc;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -50,7 +50,9 @@ final class RawOnlyTest {
   /// Raw keys: beside a long value, and in the place that a short value does not use.
   private static final List<ByteString> LOOK_ENCODED = List.of(version("d", 9), version("e", 10));
 
+  @AutoClose("closeAndCheck")
   private final GrpcTestServer store = GrpcTestServer.withExtensions(RawFormat.V1);
+
   private final TikvGrpc.TikvBlockingStub client = store.client();
   private final TxnRequestSender txn = new TxnRequestSender(client, context());
 
@@ -60,12 +62,6 @@ final class RawOnlyTest {
     txn.put(10, "short", "e");
     txn.prewrite(20, LONG, "f");
     LOOK_ENCODED.forEach(key -> assertThat(put(key, "raw")).isEmpty());
-  }
-
-  @AfterEach
-  void close() {
-    store.close();
-    assertThat(store.unexpected).isEmpty();
   }
 
   private static ByteString version(String key, long timestamp) {

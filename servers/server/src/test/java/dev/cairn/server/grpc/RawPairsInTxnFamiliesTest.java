@@ -15,21 +15,17 @@ import kvproto.kvrpcpb.RawPutResponse;
 import kvproto.kvrpcpb.ResolveLockRequest;
 import kvproto.kvrpcpb.ScanLockRequest;
 import kvproto.kvrpcpb.ScanLockResponse;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// API V1 lets raw clients write to the `lock` and `write` column families. Transactions and GC
 /// must skip those pairs.
 final class RawPairsInTxnFamiliesTest {
+  @AutoClose("closeAndCheck")
   private final GrpcTestServer store = new GrpcTestServer();
-  private final TxnRequestSender txn = new TxnRequestSender(store.client(), context());
 
-  @AfterEach
-  void close() {
-    store.close();
-    assertThat(store.unexpected).isEmpty();
-  }
+  private final TxnRequestSender txn = new TxnRequestSender(store.client(), context());
 
   @BeforeEach
   void fill() {

@@ -35,19 +35,14 @@ import kvproto.metapb.RegionEpoch;
 import kvproto.tikvpb.BatchCommandsRequest;
 import kvproto.tikvpb.BatchCommandsResponse;
 import kvproto.tikvpb.TikvGrpc;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class RawRejectionsTest {
   private static final ByteString LONG_KEY = ByteString.copyFrom(new byte[(8 << 10) + 1]);
 
-  private final GrpcTestServer store = new GrpcTestServer();
+  @AutoClose private final GrpcTestServer store = new GrpcTestServer();
   private final TikvGrpc.TikvBlockingStub client = store.client();
-
-  @AfterEach
-  void close() {
-    store.close();
-  }
 
   private static RawPutRequest.Builder put(Context context) {
     return RawPutRequest.newBuilder().setContext(context).setKey(bytes("k")).setValue(bytes("v"));

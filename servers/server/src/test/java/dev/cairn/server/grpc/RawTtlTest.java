@@ -27,19 +27,15 @@ import kvproto.kvrpcpb.RawPutRequest;
 import kvproto.kvrpcpb.RawPutResponse;
 import kvproto.kvrpcpb.RawScanRequest;
 import kvproto.tikvpb.TikvGrpc;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /// Tests raw requests on API V1 with TTL.
 final class RawTtlTest {
+  @AutoClose("closeAndCheck")
   private final GrpcTestServer store = new GrpcTestServer(RawFormat.V1TTL);
-  private final TikvGrpc.TikvBlockingStub client = store.client();
 
-  @AfterEach
-  void close() {
-    assertThat(store.unexpected).isEmpty();
-    store.close();
-  }
+  private final TikvGrpc.TikvBlockingStub client = store.client();
 
   private void put(String key, String value, long ttl) {
     var response =

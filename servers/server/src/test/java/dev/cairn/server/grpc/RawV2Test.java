@@ -26,7 +26,7 @@ import kvproto.kvrpcpb.RawPutRequest;
 import kvproto.kvrpcpb.RawScanRequest;
 import kvproto.kvrpcpb.SplitRegionRequest;
 import kvproto.tikvpb.TikvGrpc;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /// Tests raw requests on API V2.
@@ -34,14 +34,10 @@ final class RawV2Test {
   private static final Context CONTEXT =
       GrpcTestServer.contextBuilder().setApiVersion(APIVersion.V2).build();
 
+  @AutoClose("closeAndCheck")
   private final GrpcTestServer store = new GrpcTestServer(RawFormat.V2);
-  private final TikvGrpc.TikvBlockingStub client = store.client();
 
-  @AfterEach
-  void close() {
-    assertThat(store.unexpected).isEmpty();
-    store.close();
-  }
+  private final TikvGrpc.TikvBlockingStub client = store.client();
 
   /// Prefixes `key` with its mode and keyspace.
   private static ByteString key(int keyspace, String key) {

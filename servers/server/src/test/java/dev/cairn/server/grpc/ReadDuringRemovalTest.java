@@ -16,7 +16,7 @@ import kvproto.kvrpcpb.RawChecksumRequest;
 import kvproto.kvrpcpb.RawPutRequest;
 import kvproto.kvrpcpb.RawScanRequest;
 import kvproto.kvrpcpb.ScanRequest;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -26,14 +26,10 @@ final class ReadDuringRemovalTest {
   private static final KeyRange RANGE =
       KeyRange.newBuilder().setStartKey(bytes("c")).setEndKey(bytes("x")).build();
 
+  @AutoClose("closeAndCheck")
   private final GrpcTestServer store = new GrpcTestServer();
-  private final TxnRequestSender txn = new TxnRequestSender(store.client(), context());
 
-  @AfterEach
-  void close() {
-    store.close();
-    assertThat(store.unexpected).isEmpty();
-  }
+  private final TxnRequestSender txn = new TxnRequestSender(store.client(), context());
 
   @BeforeEach
   void fill() {

@@ -16,7 +16,7 @@ import kvproto.kvrpcpb.RawGetRequest;
 import kvproto.kvrpcpb.RawPutRequest;
 import kvproto.tikvpb.BatchCommandsRequest;
 import kvproto.tikvpb.TikvGrpc;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,12 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("full")
 final class RequestDecodingTest {
-  private final GrpcTestServer store = GrpcTestServer.withExtensions(RawFormat.V1);
-
-  @AfterEach
-  void close() {
-    store.close();
-  }
+  @AutoClose private final GrpcTestServer store = GrpcTestServer.withExtensions(RawFormat.V1);
 
   private TikvGrpc.TikvBlockingV2Stub calls(String compression) {
     return TikvGrpc.newBlockingV2Stub(store.channel)

@@ -20,17 +20,12 @@ import kvproto.kvrpcpb.CommitRequest;
 import kvproto.kvrpcpb.PessimisticLockRequest;
 import kvproto.kvrpcpb.PrewriteRequest;
 import kvproto.tikvpb.TikvGrpc;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 /// Checks what a store derives from the rows of its RPC table.
 final class RpcTableTest {
-  private final GrpcTestServer store = GrpcTestServer.withExtensions(RawFormat.V1);
-
-  @AfterEach
-  void close() {
-    store.close();
-  }
+  @AutoClose private final GrpcTestServer store = GrpcTestServer.withExtensions(RawFormat.V1);
 
   /// A row that names the wrong method fails here, because its handler takes another request.
   @Test

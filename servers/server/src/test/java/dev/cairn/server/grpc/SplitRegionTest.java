@@ -13,17 +13,12 @@ import dev.cairn.store.message.SplitOutcome;
 import java.util.List;
 import kvproto.kvrpcpb.SplitRegionRequest;
 import kvproto.kvrpcpb.SplitRegionResponse;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class SplitRegionTest {
+  @AutoClose("closeAndCheck")
   private final GrpcTestServer served = new GrpcTestServer();
-
-  @AfterEach
-  void close() {
-    served.close();
-    assertThat(served.unexpected).isEmpty();
-  }
 
   private static SplitRegionRequest.Builder request() {
     return SplitRegionRequest.newBuilder().setContext(GrpcTestServer.context());

@@ -17,20 +17,15 @@ import kvproto.kvrpcpb.PrewriteRequest;
 import kvproto.tikvpb.BatchCommandsRequest;
 import kvproto.tikvpb.BatchCommandsResponse;
 import kvproto.tikvpb.TikvGrpc;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class TxnOverloadTest {
   private static final int LIMIT = StoreAdmission.POLICY.limitInitial();
 
-  private final GrpcTestServer store = new GrpcTestServer();
+  @AutoClose private final GrpcTestServer store = new GrpcTestServer();
   private final TikvGrpc.TikvBlockingStub client = store.client();
   private final TxnRequestSender txn = new TxnRequestSender(client, context());
-
-  @AfterEach
-  void close() {
-    store.close();
-  }
 
   @Test
   void aLongQueueRejectsNewLocksButLetsTransactionsFinish()

@@ -7,21 +7,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.cairn.engine.replicated.RegionError;
 import io.grpc.StatusRuntimeException;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// A commit that may still take effect fails as an RPC, because clients take a Region error for a
 /// request that had no effect.
 final class UndeterminedCommitTest {
+  @AutoClose("closeAndCheck")
   private final GrpcTestServer store = new GrpcTestServer();
-  private final TxnRequestSender txn = new TxnRequestSender(store.client(), context());
 
-  @AfterEach
-  void close() {
-    store.close();
-    assertThat(store.unexpected).isEmpty();
-  }
+  private final TxnRequestSender txn = new TxnRequestSender(store.client(), context());
 
   @BeforeEach
   void loseQuorum() {

@@ -10,19 +10,14 @@ import dev.cairn.engine.replicated.RegionError;
 import java.nio.charset.StandardCharsets;
 import kvproto.kvrpcpb.UnsafeDestroyRangeRequest;
 import kvproto.kvrpcpb.UnsafeDestroyRangeResponse;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class UnsafeDestroyRangeTest {
+  @AutoClose("closeAndCheck")
   private GrpcTestServer served = new GrpcTestServer();
-
-  @AfterEach
-  void close() {
-    served.close();
-    assertThat(served.unexpected).isEmpty();
-  }
 
   private UnsafeDestroyRangeResponse send(String start, String end) {
     return served

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,17 +19,12 @@ final class RaftLogLimitTest {
   private static final int MIB = 1 << 20;
   private static final long UNLIMITED = Long.MAX_VALUE;
 
-  private SegmentRaftLog log;
+  @AutoClose private SegmentRaftLog log;
 
   @BeforeEach
   void open(@TempDir Path directory) {
     var config = SegmentRaftLogConfig.defaults().withSegmentBytes(4 * MIB).withPrewriteBytes(0);
     log = SegmentRaftLog.open(SystemEnv.create().disk(), directory, config);
-  }
-
-  @AfterEach
-  void close() {
-    log.close();
   }
 
   private void append(long region, int count, int bytes) {

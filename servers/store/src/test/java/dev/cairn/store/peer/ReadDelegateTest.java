@@ -19,7 +19,7 @@ import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.multiraft.group.Lease;
 import dev.cairn.store.region.DataKeys;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class ReadDelegateTest {
@@ -29,17 +29,14 @@ final class ReadDelegateTest {
   private static final Region REGION =
       new Region(1, new KeyRange(Key.of("b"), Key.of("d")), new Epoch(4, 5), List.of(SELF, OTHER));
 
+  @AutoClose
   private final MemoryEngine engine =
       new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
+
   private final Lease lease = new Lease(100);
   private long applied;
   private final ReadDelegate.DataHandle data =
       new ReadDelegate.DataHandle(engine, lease, () -> applied, () -> GcSafePoints.NONE);
-
-  @AfterEach
-  void close() {
-    engine.close();
-  }
 
   private ReadDelegate serving(boolean isLeader, boolean initialized) {
     return new ReadDelegate(

@@ -12,7 +12,7 @@ import dev.cairn.engine.memory.MemoryEngine;
 import dev.cairn.engine.memory.MemoryOptions;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -24,8 +24,10 @@ final class DataReadsTest {
   private static final List<String> STRANGERS =
       List.of("", "y", "y\u00ff\u00ff", "{", "{\0", "\u00ff");
 
+  @AutoClose
   private final MemoryEngine engine =
       new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
+
   private final Reads reads = new DataReads(engine);
 
   @BeforeEach
@@ -41,11 +43,6 @@ final class DataReadsTest {
       }
       engine.write(batch);
     }
-  }
-
-  @AfterEach
-  void close() {
-    engine.close();
   }
 
   private static byte[] bytes(String text) {

@@ -23,17 +23,13 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
 import kvproto.raft_serverpb.RegionLocalState;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
 final class LocalStateStorageTest {
+  @AutoClose
   private final MemoryEngine engine =
       new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
-
-  @AfterEach
-  void close() {
-    engine.close();
-  }
 
   private void write(Consumer<WriteBatch> changes) {
     try (var batch = engine.batch()) {

@@ -11,7 +11,7 @@ import java.time.Duration;
 import kvproto.pdpb.ErrorType;
 import kvproto.pdpb.GetMinTSRequest;
 import kvproto.pdpb.RequestHeader;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,17 +19,12 @@ import org.junit.jupiter.api.io.TempDir;
 /// Invalid reports from stores, and clock jumps: PD keeps its state and reports the reason.
 final class BadInputTest {
   @TempDir private Path dir;
-  private PdFixture cluster;
+  @AutoClose private PdFixture cluster;
 
   @BeforeEach
   void start() {
     cluster = new PdFixture(dir);
     cluster.storeHeartbeat(1);
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
   }
 
   @Test

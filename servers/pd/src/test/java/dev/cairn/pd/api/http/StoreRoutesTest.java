@@ -4,76 +4,43 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.cairn.base.env.SystemEnv;
 import dev.cairn.net.placement.StoreLookup;
 import dev.cairn.pd.PdConfig;
-import dev.cairn.pd.PdServer;
-import io.grpc.ManagedChannel;
+import dev.cairn.pd.PdServerFixture;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
 import kvproto.metapb.NodeState;
-import kvproto.metapb.Peer;
-import kvproto.metapb.Region;
-import kvproto.metapb.RegionEpoch;
 import kvproto.metapb.Store;
-import kvproto.pdpb.BootstrapRequest;
 import kvproto.pdpb.ErrorType;
 import kvproto.pdpb.GetStoreRequest;
-import kvproto.pdpb.PDGrpc;
 import kvproto.pdpb.PutStoreRequest;
-import kvproto.pdpb.RequestHeader;
 import kvproto.pdpb.StoreHeartbeatRequest;
 import kvproto.pdpb.StoreHeartbeatResponse;
 import kvproto.pdpb.StoreStats;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// The store lifecycle as controlled over HTTP and observed over gRPC.
-final class StoreRoutesTest {
+final class StoreRoutesTest extends PdServerFixture {
   private final HttpClient web = HttpClient.newHttpClient();
 
-  @TempDir private Path dir;
-  private PdServer pd;
-  private ManagedChannel channel;
-  private PDGrpc.PDBlockingStub calls;
-  private RequestHeader header;
+  @Override
+  protected PdConfig config() {
+    return super.config().withMaxReplicas(1);
+  }
 
   /// Store 1 has the only Region, store 4 is empty, and max-replicas is 1.
   @BeforeEach
   void start() {
-    var config = PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0").withMaxReplicas(1);
-    pd = PdServer.start(SystemEnv.create(), config);
-    channel = NettyChannelBuilder.forTarget(pd.clientAddress()).usePlaintext().build();
-    calls = PDGrpc.newBlockingStub(channel);
-    header = RequestHeader.newBuilder().setClusterId(pd.clusterId()).build();
-    calls.bootstrap(
-        BootstrapRequest.newBuilder()
-            .setHeader(header)
-            .setStore(Store.newBuilder().setId(1).setAddress("h1:20160").setVersion("8.5.0"))
-            .setRegion(
-                Region.newBuilder()
-                    .setId(2)
-                    .setRegionEpoch(RegionEpoch.newBuilder().setConfVer(1).setVersion(1))
-                    .addPeers(Peer.newBuilder().setId(3).setStoreId(1)))
-            .build());
+    calls.bootstrap(bootstrap());
     assertThat(put(4).hasError()).isFalse();
     heartbeat(1);
     heartbeat(4);
-  }
-
-  @AfterEach
-  void stop() {
-    channel.shutdownNow();
-    pd.close();
   }
 
   private kvproto.pdpb.ResponseHeader put(long id) {

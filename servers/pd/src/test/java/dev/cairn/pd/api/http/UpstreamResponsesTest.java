@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import kvproto.metapb.PeerRole;
 import kvproto.pdpb.PeerStats;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,7 +23,7 @@ final class UpstreamResponsesTest {
   private static final int MEBIBYTE = 1 << 20;
 
   @TempDir private Path dir;
-  private PdFixture cluster;
+  @AutoClose private PdFixture cluster;
 
   @BeforeEach
   void start() throws InterruptedException, IOException {
@@ -76,11 +76,6 @@ final class UpstreamResponsesTest {
         cluster
             .heartbeat(region(40, "t", "x", 8, voters(3, 1, 2, 4)))
             .setApproximateSize(10 * MEBIBYTE));
-  }
-
-  @AfterEach
-  void stop() {
-    cluster.close();
   }
 
   @Test

@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import kvproto.keyspacepb.KeyspaceMeta;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,18 +35,13 @@ final class ForcedClusterTest {
 
   private final Env env = SystemEnv.create();
   private final MemoryEngine engine = new MemoryEngine(env.disk(), MemoryOptions.WITHOUT_WAL);
-  private final RaftLog log;
+  @AutoClose private final RaftLog log;
   private final MemberIdentity old;
 
   ForcedClusterTest(@TempDir Path dir) {
     log = SegmentRaftLog.open(env.disk(), dir, SegmentRaftLogConfig.defaults());
     var urls = Map.of("a", "http://a:1", "b", "http://b:1", "c", "http://c:1");
     old = new InitialCluster("a", new TreeMap<>(urls)).loadOrBootstrap(engine, log, env.disk());
-  }
-
-  @AfterEach
-  void close() {
-    log.close();
   }
 
   /// Appends an entry that is not known to be committed.

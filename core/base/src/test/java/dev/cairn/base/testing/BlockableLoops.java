@@ -1,23 +1,28 @@
-package dev.cairn.server;
+package dev.cairn.base.testing;
 
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 
 /// Real threads that a test can block individually.
-final class BlockableLoops implements Loops {
+public final class BlockableLoops implements Loops {
   private final Loops real;
   private final Map<String, Loop> open = new ConcurrentHashMap<>();
 
-  BlockableLoops(Loops real) {
+  public BlockableLoops(Loops real) {
     this.real = real;
   }
 
+  public Loop named(String name) {
+    return Objects.requireNonNull(open.get(name), name);
+  }
+
   /// Blocks the loops whose names end in `suffix` until the returned latch is counted down.
-  CountDownLatch block(String suffix) {
+  public CountDownLatch block(String suffix) {
     var release = new CountDownLatch(1);
     open.forEach((name, loop) -> {
       if (name.endsWith(suffix)) {
