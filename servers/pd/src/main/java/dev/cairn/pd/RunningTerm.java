@@ -9,6 +9,7 @@ import dev.cairn.base.error.Invariant;
 import dev.cairn.pd.api.admission.MethodLimitRegistry;
 import dev.cairn.pd.api.grpc.HeartbeatListener;
 import dev.cairn.pd.api.http.JsonRouter;
+import dev.cairn.pd.extension.RepeatingTask;
 import dev.cairn.pd.extension.TermBuilder;
 import io.grpc.BindableService;
 import java.time.Duration;
@@ -24,18 +25,9 @@ final class RunningTerm implements TermBuilder {
   private final List<Consumer<JsonRouter>> routes = new ArrayList<>();
   private final List<Consumer<ServerBuilder>> pages = new ArrayList<>();
   private final List<HeartbeatListener> listeners = new ArrayList<>();
-  private final List<Task> tasks = new ArrayList<>();
+  private final List<RepeatingTask> tasks = new ArrayList<>();
   private final ClassToInstanceMap<Object> components = MutableClassToInstanceMap.create();
   private final CloseStack resources = new CloseStack();
-
-  private record Task(Duration interval, Runnable work) {
-    void repeatOn(Loop timer) {
-      timer.execute(() -> {
-        work.run();
-        timer.schedule(interval, () -> repeatOn(timer));
-      });
-    }
-  }
 
   @Override
   public void addService(BindableService service) {
@@ -59,7 +51,7 @@ final class RunningTerm implements TermBuilder {
 
   @Override
   public void every(Duration interval, Runnable task) {
-    tasks.add(new Task(interval, task));
+    tasks.add(new RepeatingTask(interval, task));
   }
 
   @Override
@@ -97,7 +89,7 @@ final class RunningTerm implements TermBuilder {
             member.shed(),
             services,
             server -> pages.forEach(each -> each.accept(server)));
-    tasks.forEach(task -> task.repeatOn(timer));
+    tasks.forEach(task -> task.startOn(timer));
   }
 
   void stop() {

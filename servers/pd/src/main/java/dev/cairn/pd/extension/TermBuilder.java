@@ -22,7 +22,7 @@ public interface TermBuilder {
   void addHeartbeatListener(HeartbeatListener listener);
 
   /// Runs `task` at the start and then after each `interval`, on the one timer that all tasks
-  /// share. A task that throws stops the timer.
+  /// share. A task that throws stops PD, unless it throws PD_NOT_LEADING.
   void every(Duration interval, Runnable task);
 
   /// Runs `action` when the term ends or fails to start. The actions run in reverse order.

@@ -1,7 +1,5 @@
 package dev.cairn.pd.feature.history;
 
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.schedule.unsaferecovery.UnsafeRecoveryProgress;
@@ -17,19 +15,7 @@ import kvproto.cairnpb.LogTaskInfo;
 record HistoryTicker(
     BreakStore breaks, PlacementDriver driver, GcStateManager gc, LogBackupTasks logTasks) {
 
-  /// The end of a break needs a timestamp, which PD refuses while its lease has lapsed. The term
-  /// may go on after that, and an exception would stop the timer for the rest of it.
   void tick() {
-    try {
-      advance();
-    } catch (CairnException e) {
-      if (e.code() != ErrorCode.PD_NOT_LEADING) {
-        throw e;
-      }
-    }
-  }
-
-  private void advance() {
     driver.tickUnsafeRecovery(this::record);
     breaks.tick(
         gc.recentStates().stream().mapToLong(GcState::gcSafePoint).min().orElse(0),

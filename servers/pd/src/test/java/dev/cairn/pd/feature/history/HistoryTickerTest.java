@@ -9,8 +9,10 @@ import dev.cairn.base.history.HistoryBreak;
 import dev.cairn.base.history.HistoryBreak.Cause;
 import dev.cairn.base.history.HistoryBreak.Ending;
 import dev.cairn.base.testing.ManualClock;
+import dev.cairn.base.testing.ManualLoop;
 import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.config.ScheduleConfig;
+import dev.cairn.pd.extension.RepeatingTask;
 import dev.cairn.pd.metadata.kv.IdAllocator;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
@@ -41,15 +43,16 @@ final class HistoryTickerTest {
     var tasks = new LogBackupTasks(meta, clock, gc, () -> oracle.next(1));
     var ticker = new HistoryTicker(breaks, driver, gc, tasks);
     breaks.report(HistoryBreak.open(1, Cause.RANGE_DELETION, KeyRange.ALL, 0), Stage.OPEN);
-    ticker.tick();
-    clock.advance(BreakStore.LEASE.plusSeconds(1));
+    var timer = new ManualLoop(clock);
+    new RepeatingTask(Duration.ofSeconds(1), ticker::tick).startOn(timer);
+    timer.runReady();
 
     hasLease = false;
-    ticker.tick();
+    timer.advance(BreakStore.LEASE.plusSeconds(1));
     assertThat(breaks.after(0)).extracting(HistoryBreak::ending).containsExactly(Ending.NONE);
 
     hasLease = true;
-    ticker.tick();
+    timer.advance(Duration.ofSeconds(1));
     assertThat(breaks.after(0)).extracting(HistoryBreak::ending).containsExactly(Ending.TIMED_OUT);
   }
 }

@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.base.testing.ManualClock;
+import dev.cairn.base.testing.ManualLoop;
 import dev.cairn.base.tso.Timestamps;
+import dev.cairn.pd.extension.RepeatingTask;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
 import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaKeys;
@@ -51,8 +55,12 @@ final class BackupSchedulesTest {
           this::timestamp);
   private BackupSchedules schedules = new BackupSchedules(meta, clock, this::timestamp, logTasks);
   private long lastTs;
+  private boolean hasLease = true;
 
   private long timestamp() {
+    if (!hasLease) {
+      throw new CairnException(ErrorCode.PD_NOT_LEADING, "not leader");
+    }
     lastTs = Math.max(lastTs + 1, Timestamps.ofMillis(clock.wallMillis()));
     return lastTs;
   }
@@ -126,6 +134,19 @@ final class BackupSchedulesTest {
 
   private String state() {
     return schedules.status().toJson().path("state").asText();
+  }
+
+  @Test
+  void theLeadersTimerGoesOnWhenASampleIsDueWhileTheLeaseHasLapsed() {
+    var timer = new ManualLoop(clock);
+    new RepeatingTask(Duration.ofSeconds(1), schedules::tick).startOn(timer);
+    hasLease = false;
+    timer.runReady();
+    assertThat(meta.get(MetaKeys.BACKUP_SCHEDULE_AGES)).isNull();
+
+    hasLease = true;
+    timer.advance(Duration.ofSeconds(1));
+    assertThat(meta.get(MetaKeys.BACKUP_SCHEDULE_AGES)).isNotNull();
   }
 
   @Test
