@@ -1,6 +1,7 @@
 package dev.cairn.pd.extension;
 
 import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.Periodic;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import java.time.Duration;
@@ -9,10 +10,7 @@ import java.time.Duration;
 public record RepeatingTask(Duration interval, Runnable work) {
   /// Runs the work now, and again until `timer` is closed.
   public void startOn(Loop timer) {
-    timer.execute(() -> {
-      run();
-      timer.schedule(interval, () -> startOn(timer));
-    });
+    Periodic.run(timer, interval, this::run);
   }
 
   /// PD refuses timestamps while its lease has lapsed. The term may go on after that, and an
