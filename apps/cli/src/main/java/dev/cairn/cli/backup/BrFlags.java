@@ -33,8 +33,8 @@ final class BrFlags {
       names = "--temp-dir",
       paramLabel = "DIR",
       description =
-          "Where to keep BR's files, unencrypted, while they are read. Default: the system's"
-              + " temporary directory.")
+          "Where to keep BR's files while they are read. They are encrypted only if the backup is."
+              + " Default: the system's temporary directory.")
   private Path tempDir = Path.of(System.getProperty("java.io.tmpdir"));
 
   /// The work of a command on a backup of BR.

@@ -157,8 +157,8 @@ public final class RestoreCommand extends CommandGroup {
         names = "--temp-dir",
         paramLabel = "DIR",
         description =
-            "Where to keep the log's changes, unencrypted, during the restore. Default: the"
-                + " system's temporary directory.")
+            "Where to keep the log's changes during the restore. They are encrypted only if the"
+                + " log is. Default: the system's temporary directory.")
     private Path tempDir = Path.of(System.getProperty("java.io.tmpdir"));
 
     @Option(
