@@ -12,8 +12,8 @@ import com.tngtech.archunit.lang.ArchRule;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// Checks that a store knows its features only through `StoreExtension`.
-final class StoreExtensionBoundaryTest {
+/// Checks that a store and PD know their features only through `StoreExtension` and `PdExtension`.
+final class ExtensionBoundaryTest {
   private static final Exemptions USERS_OF_FEATURES =
       Exemptions.of(
           "server.feature",
@@ -43,9 +43,20 @@ final class StoreExtensionBoundaryTest {
   }
 
   @Test
+  void onlyTheListOfPdsExtensionsUsesItsFeatures() {
+    ArchitectureClasses.checkProduct(
+        noClasses()
+            .that(
+                Exemptions.of("pd.feature", "pd.PdExtensions")
+                    .othersUnder(ArchitectureClasses.ROOT))
+            .should()
+            .dependOnClassesThat(resideInAPackage("dev.cairn.pd.feature..")));
+  }
+
+  @Test
   void noFeatureUsesAnother() {
     ArchitectureClasses.checkProduct(
-        slices().matching("dev.cairn.server.feature.(*)..").should().notDependOnEachOther());
+        slices().matching("dev.cairn.(*).feature.(*)..").should().notDependOnEachOther());
   }
 
   @Test
