@@ -10,6 +10,7 @@ import dev.cairn.net.access.PermissionTable;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.pd.api.admission.MethodLimitRegistry;
 import dev.cairn.pd.api.admission.ShedQueries;
+import dev.cairn.pd.api.grpc.FollowerService.TsoStreamFactory;
 import dev.cairn.pd.api.tls.PdTls;
 import dev.cairn.pd.metadata.member.Membership;
 import dev.cairn.pd.service.tso.TsoAllocator;
@@ -18,6 +19,7 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.protobuf.services.HealthStatusManager;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import kvproto.pdpb.PDGrpc;
 import org.jspecify.annotations.Nullable;
@@ -57,24 +59,24 @@ public final class ClientPort implements AutoCloseable {
   }
 
   /// The services of a follower.
+  ///
+  /// @param timestamps set while this member is the leader
   private record FollowerServices(
       Membership membership,
       HealthStatusManager health,
       LocalStatusRoutes statusRoutes,
       PdTls tls,
       RequestLimits requestLimits,
-      HandoverDelay handover) {
+      HandoverDelay handover,
+      AtomicReference<@Nullable TsoStreamFactory> timestamps) {
     void addTo(ServerBuilder server) {
-      addTo(server, null, handover.forNextServices());
+      addTo(server, handover.forNextServices());
     }
 
-    void addTo(
-        ServerBuilder server,
-        FollowerService.@Nullable TsoStreamFactory timestamps,
-        HandoverDelay.Refusals refusals) {
+    void addTo(ServerBuilder server, HandoverDelay.Refusals refusals) {
       var service =
           new FollowerService(
-              new MemberDiscoveryHandler(membership, TikvVersion.REPORTED), timestamps);
+              new MemberDiscoveryHandler(membership, TikvVersion.REPORTED), timestamps::get);
       var forwarder = new LeaderForwarder(membership, tls);
       requestLimits.addGrpc(
           server,
@@ -85,7 +87,7 @@ public final class ClientPort implements AutoCloseable {
           grpcService ->
               grpcService.decorate((local, context, request) -> {
                 boolean isForLeader =
-                    timestamps == null
+                    timestamps.get() == null
                         && request.headers().contains(FORWARDED_HOST_HEADER)
                         && context.path().startsWith("/" + PDGrpc.SERVICE_NAME + "/");
                 return (isForLeader ? forwarder : local).serve(context, request);
@@ -119,7 +121,14 @@ public final class ClientPort implements AutoCloseable {
     var requestLimits = RequestLimits.ofClientPort(Runtime.getRuntime().maxMemory(), permissions);
     var handover = new HandoverDelay(membership::isLeader);
     var follower =
-        new FollowerServices(membership, health, statusRoutes, tls, requestLimits, handover);
+        new FollowerServices(
+            membership,
+            health,
+            statusRoutes,
+            tls,
+            requestLimits,
+            handover,
+            new AtomicReference<>());
     var config =
         new ReconfigurableServer.Config(
             "--client-urls", listen, "pd", EVENT_LOOPS, tls, permissions, requestLimits);
@@ -133,13 +142,12 @@ public final class ClientPort implements AutoCloseable {
     return RateLimitDecorator.methods();
   }
 
-  /// Starts serving TSO while the new leader loads the rest of its state.
+  /// Starts serving TSO while the new leader loads the rest of its state. It does not replace the
+  /// services, which would delay the first timestamp.
   public void serveTimestamps(
       TsoAllocator oracle, PdService.Threads threads, Consumer<Throwable> onFatal) {
     var calls = new RpcDispatcher(follower.membership.clusterId(), () -> false, threads, onFatal);
-    var refusals = follower.handover.forNextServices();
-    replaceServices(server ->
-        follower.addTo(server, out -> new TsoStreamHandler(calls, oracle, out), refusals));
+    follower.timestamps.set(out -> new TsoStreamHandler(calls, oracle, out));
   }
 
   /// Starts serving as leader.
@@ -167,10 +175,11 @@ public final class ClientPort implements AutoCloseable {
   /// Serves what a follower serves, and the HTTP routes that `http` registers.
   public void serveDiscoveryAnd(Consumer<ServerBuilder> http) {
     replaceServices(
-        http.andThen(server -> follower.addTo(server, null, HandoverDelay.Refusals.IMMEDIATE)));
+        http.andThen(server -> follower.addTo(server, HandoverDelay.Refusals.IMMEDIATE)));
   }
 
   public void serveAsFollower() {
+    follower.timestamps.set(null);
     replaceServices(follower::addTo);
   }
 

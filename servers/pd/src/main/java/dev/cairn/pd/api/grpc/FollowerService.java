@@ -2,6 +2,7 @@ package dev.cairn.pd.api.grpc;
 
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.util.function.Supplier;
@@ -18,14 +19,15 @@ import org.jspecify.annotations.Nullable;
 /// still loading its state. [NotLeaderInterceptor] rejects all other calls first.
 final class FollowerService extends PDGrpc.PDImplBase {
   private final MemberDiscoveryHandler discovery;
-  private final @Nullable TsoStreamFactory tsoStreams;
+  private final Supplier<@Nullable TsoStreamFactory> tsoStreams;
 
   interface TsoStreamFactory {
     StreamObserver<TsoRequest> open(StreamObserver<TsoResponse> out);
   }
 
-  /// TSO is rejected too if `tsoStreams` is null.
-  FollowerService(MemberDiscoveryHandler discovery, @Nullable TsoStreamFactory tsoStreams) {
+  /// TSO is rejected too while `tsoStreams` gives null.
+  FollowerService(
+      MemberDiscoveryHandler discovery, Supplier<@Nullable TsoStreamFactory> tsoStreams) {
     this.discovery = discovery;
     this.tsoStreams = tsoStreams;
   }
@@ -33,12 +35,16 @@ final class FollowerService extends PDGrpc.PDImplBase {
   /// This service with the interceptor that rejects leader-only calls.
   ServerServiceDefinition withNotLeaderInterceptor(HandoverDelay.Refusals refusals) {
     return ServerInterceptors.intercept(
-        this, new NotLeaderInterceptor(tsoStreams != null, refusals));
+        this, new NotLeaderInterceptor(() -> tsoStreams.get() != null, refusals));
   }
 
   @Override
   public StreamObserver<TsoRequest> tso(StreamObserver<TsoResponse> out) {
-    return tsoStreams == null ? super.tso(out) : tsoStreams.open(out);
+    var factory = tsoStreams.get();
+    if (factory == null) {
+      throw Status.UNAVAILABLE.withDescription("not leader").asRuntimeException();
+    }
+    return factory.open(out);
   }
 
   @Override

@@ -18,9 +18,10 @@ final class HandoverDelay {
 
   /// Runs a refusal at once or later.
   interface Refusals {
-    Refusals IMMEDIATE = (refuse, _) -> refuse.run();
+    Refusals IMMEDIATE = (refuse, _, _) -> refuse.run();
 
-    void run(Runnable refuse, ScheduledExecutorService timer);
+    /// `isServed` ends the delay early, once the same services would take the call.
+    void run(Runnable refuse, BooleanSupplier isServed, ScheduledExecutorService timer);
   }
 
   HandoverDelay(BooleanSupplier isLeader) {
@@ -30,22 +31,27 @@ final class HandoverDelay {
   /// For the services that the port installs next. Their refusals wait until others replace them.
   Refusals forNextServices() {
     long own = installedServices.get() + 1;
-    return (refuse, timer) -> runLater(own, DELAY_MAX.dividedBy(STEP), refuse, timer);
+    return (refuse, isServed, timer) -> {
+      BooleanSupplier isOver =
+          () ->
+              installedServices.get() > own || isServed.getAsBoolean() || !isLeader.getAsBoolean();
+      runLater(isOver, DELAY_MAX.dividedBy(STEP), refuse, timer);
+    };
   }
 
   void onServicesInstalled() {
     installedServices.incrementAndGet();
   }
 
-  private void runLater(
-      long services, long stepsLeft, Runnable refuse, ScheduledExecutorService timer) {
-    if (stepsLeft == 0 || installedServices.get() > services || !isLeader.getAsBoolean()) {
+  private static void runLater(
+      BooleanSupplier isOver, long stepsLeft, Runnable refuse, ScheduledExecutorService timer) {
+    if (stepsLeft == 0 || isOver.getAsBoolean()) {
       refuse.run();
       return;
     }
     var _ =
         timer.schedule(
-            () -> runLater(services, stepsLeft - 1, refuse, timer),
+            () -> runLater(isOver, stepsLeft - 1, refuse, timer),
             STEP.toNanos(),
             TimeUnit.NANOSECONDS);
   }

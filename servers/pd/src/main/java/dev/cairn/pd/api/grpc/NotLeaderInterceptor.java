@@ -7,6 +7,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import kvproto.pdpb.PDGrpc;
 
 /// Rejects leader-only RPCs on a follower. Clients match the text and then look up the leader.
@@ -17,10 +18,10 @@ final class NotLeaderInterceptor implements ServerInterceptor {
           PDGrpc.getGetClusterInfoMethod().getFullMethodName());
   private static final String TSO_METHOD = PDGrpc.getTsoMethod().getFullMethodName();
 
-  private final boolean servesTso;
+  private final BooleanSupplier servesTso;
   private final HandoverDelay.Refusals refusals;
 
-  NotLeaderInterceptor(boolean servesTso, HandoverDelay.Refusals refusals) {
+  NotLeaderInterceptor(BooleanSupplier servesTso, HandoverDelay.Refusals refusals) {
     this.servesTso = servesTso;
     this.refusals = refusals;
   }
@@ -29,7 +30,11 @@ final class NotLeaderInterceptor implements ServerInterceptor {
   public <Q, A> ServerCall.Listener<Q> interceptCall(
       ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
     var method = call.getMethodDescriptor().getFullMethodName();
-    if (FOLLOWER_METHODS.contains(method) || (servesTso && method.equals(TSO_METHOD))) {
+    BooleanSupplier isServed =
+        () ->
+            FOLLOWER_METHODS.contains(method)
+                || (method.equals(TSO_METHOD) && servesTso.getAsBoolean());
+    if (isServed.getAsBoolean()) {
       return next.startCall(call, headers);
     }
     refusals.run(
@@ -38,6 +43,7 @@ final class NotLeaderInterceptor implements ServerInterceptor {
             call.close(Status.UNAVAILABLE.withDescription("not leader"), new Metadata());
           }
         },
+        isServed,
         ServiceRequestContext.current().eventLoop());
     return new ServerCall.Listener<>() {};
   }

@@ -13,6 +13,7 @@ final class HandoverDelayTest {
   private final HandoverDelay delay = new HandoverDelay(() -> isLeader);
   private final HandoverDelay.Refusals refusals = delay.forNextServices();
   private int refused;
+  private boolean isServed;
 
   @BeforeEach
   void refuseACall() {
@@ -22,7 +23,7 @@ final class HandoverDelayTest {
   }
 
   private void refuse() {
-    refusals.run(() -> refused++, timer.eventLoop());
+    refusals.run(() -> refused++, () -> isServed, timer.eventLoop());
   }
 
   private int refusedAfter(int millis) {
@@ -40,6 +41,13 @@ final class HandoverDelayTest {
     assertThat(refusedAfter(10)).isOne();
     refuse();
     assertThat(refused).isEqualTo(2);
+  }
+
+  @Test
+  void aRefusalEndsItsWaitWhenTheSameServicesWouldTakeTheCall() {
+    assertThat(refusedAfter(100)).isZero();
+    isServed = true;
+    assertThat(refusedAfter(10)).isOne();
   }
 
   @Test
