@@ -82,7 +82,7 @@ final class BrInS3Test {
 
   @Test
   void itIsRestored(@TempDir Path dir) {
-    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+    try (var cluster = new RestoreFixture(dir, RawFormat.V1)) {
       assertThat(cluster.run(Exit.OK, "restore", "full", "--storage", server.url(ESCAPED + "/raw")))
           .contains("verified 2 keys")
           .doesNotContain(S3Server.ACCESS_KEY, S3Server.SECRET_KEY);

@@ -34,7 +34,7 @@ final class BrRestoreTest {
 
   @TempDir private Path dir;
 
-  private static String restore(RestoreCluster cluster, int code, String backup, String... flags) {
+  private static String restore(RestoreFixture cluster, int code, String backup, String... flags) {
     var line = new ArrayList<>(List.of("restore", "full", "--storage", backup));
     line.addAll(List.of(flags));
     return cluster.run(code, line.toArray(String[]::new));
@@ -52,7 +52,7 @@ final class BrRestoreTest {
     var backup = raw("raw", "2").finish();
     var other = raw("other", "3").finish();
     var damaged = raw("damaged", "2").with(meta -> meta.getFilesBuilder(2).setCrc64Xor(1)).finish();
-    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+    try (var cluster = new RestoreFixture(dir, RawFormat.V1)) {
       cluster.rawPut("y", "live", 0);
       cluster.run(Exit.OK, "txn", "put", "a", "live");
       long before = cluster.timestamp();
@@ -100,7 +100,7 @@ final class BrRestoreTest {
                 v2Pair("r\0\0\0k", 8, "old", RawFormat.NEVER),
                 v2Pair("r\0\0\3k", 9, "v", RawFormat.NEVER))
             .finish();
-    try (var cluster = new RestoreCluster(dir, RawFormat.V2)) {
+    try (var cluster = new RestoreFixture(dir, RawFormat.V2)) {
       long backupTs = cluster.timestamp() + HOUR_TS;
       var txn =
           BrBackupBuilder.txn(dir.resolve("txn"), backupTs)
@@ -141,7 +141,7 @@ final class BrRestoreTest {
   @Tag("soak")
   @EnabledIfSystemProperty(named = BACKUPS_PROPERTY, matches = ".+")
   void theBackupOfARealTikvRestores() {
-    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+    try (var cluster = new RestoreFixture(dir, RawFormat.V1)) {
       assertThat(restore(cluster, Exit.FAILED, real("sst_ttl"))).contains("raw format V1TTL");
       assertThat(restore(cluster, Exit.OK, real("sst"))).contains("verified 1,000 keys");
       assertThat(cluster.rawGet("test_0009967876895046")).hasSize(64);
@@ -153,13 +153,13 @@ final class BrRestoreTest {
   @EnabledIfSystemProperty(named = BACKUPS_PROPERTY, matches = ".+")
   void theBackupOfARealTikvWithTtlsRestoresThePairsThatAreLive() {
     var sinceBackup = Duration.between(Instant.now(), Instant.parse("2021-10-14T09:00:00Z"));
-    try (var cluster = new RestoreCluster(dir.resolve("then"), RawFormat.V1TTL, sinceBackup)) {
+    try (var cluster = new RestoreFixture(dir.resolve("then"), RawFormat.V1TTL, sinceBackup)) {
       assertThat(restore(cluster, Exit.FAILED, real("sst"))).contains("raw format V1,");
       assertThat(restore(cluster, Exit.OK, real("sst_ttl"))).contains("verified 1,000 keys");
       assertThat(cluster.rawGet("test_0009967876895046")).hasSize(64);
       assertThat(cluster.rawTtl("test_0009967876895046")).isPositive();
     }
-    try (var cluster = new RestoreCluster(dir.resolve("now"), RawFormat.V1TTL)) {
+    try (var cluster = new RestoreFixture(dir.resolve("now"), RawFormat.V1TTL)) {
       assertThat(restore(cluster, Exit.OK, real("sst_ttl")))
           .contains("verified 0 keys", "1,000 raw pairs had expired");
     }

@@ -20,8 +20,8 @@ final class HostClockTest {
 
   @TempDir Path dir;
 
-  private RestoreCluster cluster(String name) {
-    return new RestoreCluster(dir.resolve(name), RawFormat.V1TTL, SKEW);
+  private RestoreFixture cluster(String name) {
+    return new RestoreFixture(dir.resolve(name), RawFormat.V1TTL, SKEW);
   }
 
   @Test

@@ -22,7 +22,7 @@ final class IncompleteRestoreTest {
     long inGap = backUpWithAScanAroundADestruction();
     var restore = "restore point --full %1$s/full --log %1$s/log --to %2$d".formatted(home, inGap);
 
-    try (var target = new RestoreCluster(home.resolve("target"), RawFormat.V2)) {
+    try (var target = new RestoreFixture(home.resolve("target"), RawFormat.V2)) {
       assertThat(target.run(Exit.FAILED, restore.split(" ")))
           .contains("UnsafeDestroyRange", "--allow-incomplete");
       assertThat(target.rawGet(KEY)).isNullOrEmpty();
@@ -35,7 +35,7 @@ final class IncompleteRestoreTest {
 
   /// Returns a time during a pause of the log, after which the store scans its Region again.
   private long backUpWithAScanAroundADestruction() {
-    try (var source = new RestoreCluster(home.resolve("source"), RawFormat.V2)) {
+    try (var source = new RestoreFixture(home.resolve("source"), RawFormat.V2)) {
       source.rawPut(KEY, "value", 0);
       source.run(Exit.OK, "log", "start", "--storage", home + "/log", "--flush-interval", "1h");
       source.run(Exit.OK, "backup", "full", "--storage", home + "/full");

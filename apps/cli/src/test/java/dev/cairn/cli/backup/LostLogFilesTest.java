@@ -27,7 +27,7 @@ final class LostLogFilesTest {
   private static final AtomicInteger RESTORES = new AtomicInteger();
 
   @TempDir private static Path shared;
-  private static RestoreCluster target;
+  private static RestoreFixture target;
   private static long beforeDestruction;
 
   @TempDir private Path log;
@@ -35,7 +35,7 @@ final class LostLogFilesTest {
 
   @BeforeAll
   static void backUp() {
-    try (var source = new RestoreCluster(shared.resolve("source"), RawFormat.V2)) {
+    try (var source = new RestoreFixture(shared.resolve("source"), RawFormat.V2)) {
       source.rawPut("r\0\0\0a", "destroyed", 0);
       source.run(
           Exit.OK,
@@ -54,7 +54,7 @@ final class LostLogFilesTest {
       source.run(Exit.OK, "log", "flush");
       source.run(Exit.OK, "log", "stop");
     }
-    target = new RestoreCluster(shared.resolve("target"), RawFormat.V2);
+    target = new RestoreFixture(shared.resolve("target"), RawFormat.V2);
   }
 
   @AfterAll

@@ -115,7 +115,7 @@ final class RestoreCommandTest {
     return path;
   }
 
-  private static String restore(RestoreCluster cluster, int code, String backup, String... flags) {
+  private static String restore(RestoreFixture cluster, int code, String backup, String... flags) {
     var line = new ArrayList<>(List.of("restore", "full", "--storage", backup));
     line.addAll(List.of(flags));
     return cluster.run(code, line.toArray(String[]::new));
@@ -132,7 +132,7 @@ final class RestoreCommandTest {
   @Test
   void keysAreRestoredIntoAnEmptyClusterAndThenOnlyUnderAnUnusedPrefix() throws IOException {
     var backup = backup(version("a", "short"), raw("b", "raw"), version("x", LONG_VALUE));
-    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+    try (var cluster = new RestoreFixture(dir, RawFormat.V1)) {
       var result = new ObjectMapper().readTree(restore(cluster, Exit.OK, backup, "--json"));
       assertThat(result.path("keys").asInt()).isEqualTo(3);
       assertThat(result.path("restored_ts").asLong()).isEqualTo(BACKUP_TS);
@@ -167,7 +167,7 @@ final class RestoreCommandTest {
             raw(format, "soon", "v", now + 200),
             raw(format, "tomorrow", "v", now + 86_400));
     var backup = backup("full", format, BACKUP_TS, List.of(), records);
-    try (var cluster = new RestoreCluster(dir, format)) {
+    try (var cluster = new RestoreFixture(dir, format)) {
       assertThat(restore(cluster, Exit.OK, backup)).contains("verified 3 keys");
       assertThat(cluster.rawGet("expired")).isEmpty();
       assertThat(cluster.rawGet("forever")).isEqualTo("v");
@@ -189,7 +189,7 @@ final class RestoreCommandTest {
     var backup = backup("full", RawFormat.V2, BACKUP_TS, keyspaces, records);
     var clash = List.of(new Keyspace(1, "other", "ENABLED", Map.of()));
     var clashing = backup("clashing", RawFormat.V2, BACKUP_TS, clash, records);
-    try (var cluster = new RestoreCluster(dir, RawFormat.V2)) {
+    try (var cluster = new RestoreFixture(dir, RawFormat.V2)) {
       assertThat(restore(cluster, Exit.OK, backup)).contains("warning: keys of keyspace id 5");
       assertThat(cluster.run(Exit.OK, "ctl", "keyspace"))
           .containsPattern("1 +shop +enabled")
@@ -218,7 +218,7 @@ final class RestoreCommandTest {
     var lastFile = Path.of(backup, "data", "1");
     byte[] intact = Files.readAllBytes(lastFile);
     var keyFile = Files.writeString(dir.resolve("key"), "ab".repeat(32)).toString();
-    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+    try (var cluster = new RestoreFixture(dir, RawFormat.V1)) {
       assertThat(restore(cluster, Exit.FAILED, foreign)).contains("raw format V2", "has V1");
       assertThat(restore(cluster, Exit.FAILED, dir.resolve("none").toString())).contains("none");
       assertThat(restore(cluster, Exit.FAILED, backup, "--key-file", keyFile))
@@ -246,7 +246,7 @@ final class RestoreCommandTest {
     var lastFile = backup.resolve("data/1");
     byte[] intact = Files.readAllBytes(lastFile);
     Runnable never = () -> fail("this phase must not begin");
-    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+    try (var cluster = new RestoreFixture(dir, RawFormat.V1)) {
       Files.delete(lastFile);
       assertThatThrownBy(() -> cluster.restoreInOnePass(backup, "restore", never))
           .hasMessageContaining("is missing");
@@ -276,7 +276,7 @@ final class RestoreCommandTest {
     var backup = Path.of(backup(version("a", "1"), version("z", "2")));
     var lastFile = backup.resolve("data/1");
     var away = dir.resolve("away");
-    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+    try (var cluster = new RestoreFixture(dir, RawFormat.V1)) {
       assertThatThrownBy(
               () -> cluster.restoreInOnePass(backup, "restore", () -> move(lastFile, away)))
           .hasMessageContaining("repeat the command");
@@ -292,7 +292,7 @@ final class RestoreCommandTest {
 
   @Test
   void theTimestampPassesTheBackupButJumpsDaysOnlyWhenForced() {
-    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+    try (var cluster = new RestoreFixture(dir, RawFormat.V1)) {
       long inAnHour = cluster.timestamp() + (Duration.ofHours(1).toMillis() << 18);
       long inAWeek = inAnHour + (Duration.ofDays(7).toMillis() << 18);
       var near = backup("near", RawFormat.V1, inAnHour, List.of(), List.of(version("k", "near")));
@@ -314,7 +314,7 @@ final class RestoreCommandTest {
     var other = backup("other", RawFormat.V1, BACKUP_TS + 5, List.of(), List.of());
     var lastFile = Path.of(backup, "data", "1");
     var away = dir.resolve("away");
-    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+    try (var cluster = new RestoreFixture(dir, RawFormat.V1)) {
       assertThatThrownBy(
               () -> cluster.restore(Path.of(backup), "restore", () -> move(lastFile, away)))
           .hasMessageContainingAll("missing", "repeat the command");
@@ -333,7 +333,7 @@ final class RestoreCommandTest {
   @Test
   void verificationNoticesAChangedValueAndARerunRepairsItOnlyWithOverwrite() {
     var backup = backup(raw("a", "1"), raw("z", "2"));
-    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+    try (var cluster = new RestoreFixture(dir, RawFormat.V1)) {
       assertThatThrownBy(
               () -> cluster.restore(Path.of(backup), "verify", () -> cluster.rawPut("a", "9", 0)))
           .hasMessageContaining("verification failed");
@@ -348,7 +348,7 @@ final class RestoreCommandTest {
   @Test
   void neitherALoadNorItsUndoReplacesARawValueOfAClient() throws IOException {
     var backup = Path.of(backup(raw("a", "1"), raw("b", "v".repeat(2 << 20)), raw("z", "2")));
-    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+    try (var cluster = new RestoreFixture(dir, RawFormat.V1)) {
       assertThatThrownBy(() ->
               cluster.restoreInOnePass(backup, "restore", () -> cluster.rawPut("b", "mine", 0)))
           .hasMessageContainingAll("a client has written", "--overwrite");
@@ -367,7 +367,7 @@ final class RestoreCommandTest {
   @Test
   void anAbortStopsARunningRestoreAndAllowsAnother() {
     var backup = backup(raw("a", "1"), raw("z", "2"));
-    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+    try (var cluster = new RestoreFixture(dir, RawFormat.V1)) {
       Runnable abort =
           () -> assertThat(cluster.run(Exit.OK, "restore", "abort")).contains("is aborted");
       assertThatThrownBy(() -> cluster.restore(Path.of(backup), "restore", abort))
@@ -384,7 +384,7 @@ final class RestoreCommandTest {
       records.add(i < 30_000 ? raw("a" + i, LONG_VALUE) : version("user/" + i, LONG_VALUE));
     }
     var backup = backup("full", RawFormat.V1, BACKUP_TS, List.of(), records);
-    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+    try (var cluster = new RestoreFixture(dir, RawFormat.V1)) {
       Runnable split = () -> cluster.run(Exit.OK, "ctl", "split", "--txn", "a10500", "user/49000");
       var result = cluster.restore(Path.of(backup), "restore", split);
 
@@ -430,7 +430,7 @@ final class RestoreCommandTest {
             log(),
             "--temp-dir",
             temp.toString());
-    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+    try (var cluster = new RestoreFixture(dir, RawFormat.V1)) {
       BiFunction<Integer, List<String>, String> run =
           (code, flags) ->
               cluster.run(
@@ -453,7 +453,7 @@ final class RestoreCommandTest {
   @Test
   void overwriteRemovesWhatClientsHaveWrittenToItsTargetAndNothingElse() {
     var backup = Path.of(backup(version("a", "1"), raw("z", "2")));
-    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+    try (var cluster = new RestoreFixture(dir, RawFormat.V1)) {
       cluster.run(Exit.OK, "ctl", "split", "--txn", "c", "p/c");
       for (var prefix : List.of("", "p/")) {
         var options = new RestoreJob.Options(Key.of(prefix), 1, Duration.ofSeconds(30), false);
@@ -480,7 +480,7 @@ final class RestoreCommandTest {
   }
 
   /// Leaves a restore of which the part with `data/1` is unfinished.
-  private void interrupt(RestoreCluster cluster, String backup, String prefix) {
+  private void interrupt(RestoreFixture cluster, String backup, String prefix) {
     var lastFile = Path.of(backup, "data", "1");
     var away = dir.resolve("away");
     var options = new RestoreJob.Options(Key.of(prefix), 1, Duration.ofSeconds(30), false);
@@ -493,7 +493,7 @@ final class RestoreCommandTest {
   @Test
   void aResumedRestoreIsRefusedBeforeItChangesAnyWriteOfAClient() {
     var backup = backup(raw("a", "1"), version("x", "2"), raw("y", "3"), raw("z", "4"));
-    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+    try (var cluster = new RestoreFixture(dir, RawFormat.V1)) {
       interrupt(cluster, backup, "");
       Runnable isRefused =
           () -> {
@@ -525,7 +525,7 @@ final class RestoreCommandTest {
   void aResumedRestoreDoesNotOverwriteARawKeyThatIsAboutToExpire() {
     var records = List.of(raw(RawFormat.V2, "r\0\0\0k", "backup", RawFormat.NEVER));
     var backup = backup("full", RawFormat.V2, BACKUP_TS, List.of(), records);
-    try (var cluster = new RestoreCluster(dir, RawFormat.V2)) {
+    try (var cluster = new RestoreFixture(dir, RawFormat.V2)) {
       interrupt(cluster, backup, "p/");
       cluster.rawPut("r\0\0\0p/k", "mine", 240);
 
@@ -542,7 +542,7 @@ final class RestoreCommandTest {
       records.add(i % 2 == 0 ? raw("n" + i, LONG_VALUE) : version("n" + i, LONG_VALUE));
     }
     var backup = backup("full", RawFormat.V1, BACKUP_TS, List.of(), records);
-    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+    try (var cluster = new RestoreFixture(dir, RawFormat.V1)) {
       cluster.rawPut("outside the prefix", "live", 0);
       var options =
           new RestoreJob.Options(Key.of("a/long/prefix/"), 1, Duration.ofSeconds(30), false);
@@ -563,7 +563,7 @@ final class RestoreCommandTest {
   @Test
   void aReadOrFlashbackFromBeforeTheRestoreIsTooOld() {
     var backup = backup(version("a", "1"));
-    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+    try (var cluster = new RestoreFixture(dir, RawFormat.V1)) {
       long before = cluster.timestamp();
       assertThat(restore(cluster, Exit.OK, backup)).contains("no record of resource groups");
 
@@ -576,7 +576,7 @@ final class RestoreCommandTest {
   @Test
   void aRestoreThatIsInterruptedAfterItsVerificationKeepsLaterWrites() {
     var backup = backup(raw("a", "1"));
-    try (var cluster = new RestoreCluster(dir, RawFormat.V1)) {
+    try (var cluster = new RestoreFixture(dir, RawFormat.V1)) {
       assertThatThrownBy(
               () -> cluster.restore(Path.of(backup), "finish", () -> fail("interrupted")))
           .hasMessage("interrupted");

@@ -25,7 +25,7 @@ final class RestoreRoundTripTest {
     var key = Files.writeString(dir.resolve("key"), "ab".repeat(32)).toString();
     var wrongKey = Files.writeString(dir.resolve("wrong"), "cd".repeat(32)).toString();
     var longValue = "v".repeat(1000);
-    try (var source = new RestoreCluster(dir.resolve("source"), RawFormat.V1)) {
+    try (var source = new RestoreFixture(dir.resolve("source"), RawFormat.V1)) {
       source.rawPut("raw", "value", 0);
       source.run(Exit.OK, "txn", "put", "long", "old");
       source.run(Exit.OK, "txn", "put", "long", longValue);
@@ -33,7 +33,7 @@ final class RestoreRoundTripTest {
       source.run(Exit.OK, "txn", "delete", "deleted");
       source.run(Exit.OK, "backup", "full", "--storage", backup, "--key-file", key);
     }
-    try (var target = new RestoreCluster(dir.resolve("target"), RawFormat.V1)) {
+    try (var target = new RestoreFixture(dir.resolve("target"), RawFormat.V1)) {
       assertThat(target.run(Exit.FAILED, "restore", "full", "--storage", backup))
           .contains("encrypted");
       assertThat(
@@ -53,7 +53,7 @@ final class RestoreRoundTripTest {
   void anEncryptedManifestOfSeveralPartsIsRestoredOnlyIfItHasThemAll() throws IOException {
     var backup = dir.resolve("backup").toString();
     var key = Files.writeString(dir.resolve("key"), "ab".repeat(32)).toString();
-    try (var source = new RestoreCluster(dir.resolve("source"), RawFormat.V1)) {
+    try (var source = new RestoreFixture(dir.resolve("source"), RawFormat.V1)) {
       // Long bounds fill a part with 20 Regions.
       for (int i = 100; i < 200; i++) {
         source.run(Exit.OK, "txn", "put", i + "k", "v" + i);
@@ -63,7 +63,7 @@ final class RestoreRoundTripTest {
     }
     var parts = dir.resolve("backup/manifest").toFile().listFiles();
     assertThat(parts).hasSizeGreaterThan(3);
-    try (var target = new RestoreCluster(dir.resolve("target"), RawFormat.V1)) {
+    try (var target = new RestoreFixture(dir.resolve("target"), RawFormat.V1)) {
       var aside = Files.move(parts[0].toPath(), dir.resolve("aside"));
       assertThat(target.run(Exit.FAILED, "restore", "full", "--storage", backup, "--key-file", key))
           .contains(parts[0].getName(), "is missing");
@@ -77,11 +77,11 @@ final class RestoreRoundTripTest {
   @Test
   void everyKeyOfTheBenchmarksLoadIsRestored() {
     var backup = dir.resolve("backup").toString();
-    try (var source = new RestoreCluster(dir.resolve("source"), RawFormat.V1)) {
+    try (var source = new RestoreFixture(dir.resolve("source"), RawFormat.V1)) {
       source.run(Exit.OK, "bench", "raw", "--fill", "64", "--callers", "3", "--keys", "500");
       source.run(Exit.OK, "backup", "full", "--storage", backup);
     }
-    try (var target = new RestoreCluster(dir.resolve("target"), RawFormat.V1)) {
+    try (var target = new RestoreFixture(dir.resolve("target"), RawFormat.V1)) {
       assertThat(target.run(Exit.OK, "restore", "full", "--storage", backup))
           .contains("verified 500 keys");
     }
@@ -90,12 +90,12 @@ final class RestoreRoundTripTest {
   @Test
   void keyspacesAndExpiryTimesSurvive() {
     var backup = dir.resolve("backup").toString();
-    try (var source = new RestoreCluster(dir.resolve("source"), RawFormat.V2)) {
+    try (var source = new RestoreFixture(dir.resolve("source"), RawFormat.V2)) {
       source.run(Exit.OK, "ctl", "keyspace", "create", "shop");
       source.rawPut("r\0\0\1k", "value", 3600);
       source.run(Exit.OK, "backup", "full", "--storage", backup);
     }
-    try (var target = new RestoreCluster(dir.resolve("target"), RawFormat.V2)) {
+    try (var target = new RestoreFixture(dir.resolve("target"), RawFormat.V2)) {
       target.run(Exit.OK, "restore", "full", "--storage", backup);
       assertThat(target.run(Exit.OK, "ctl", "keyspace")).containsPattern("1 +shop +enabled");
       assertThat(target.rawGet("r\0\0\1k")).isEqualTo("value");
@@ -107,7 +107,7 @@ final class RestoreRoundTripTest {
   void writesShrinkToTheTargetsEntrySizeAndALargerPairIsNamed() {
     var small = dir.resolve("small").toString();
     var large = dir.resolve("large").toString();
-    try (var source = new RestoreCluster(dir.resolve("source"), RawFormat.V1)) {
+    try (var source = new RestoreFixture(dir.resolve("source"), RawFormat.V1)) {
       for (int i = 0; i < 9; i++) {
         source.rawPut("k" + i, "v".repeat(20_000), 0);
       }
@@ -117,7 +117,7 @@ final class RestoreRoundTripTest {
     }
     var setting = "raftstore.raft-entry-max-size";
     var limit = new ConfigSource.Flag(setting, setting, "64KiB");
-    try (var target = new RestoreCluster(dir.resolve("target"), RawFormat.V1, limit)) {
+    try (var target = new RestoreFixture(dir.resolve("target"), RawFormat.V1, limit)) {
       assertThat(target.run(Exit.OK, "restore", "full", "--storage", small))
           .contains("verified 9 keys");
       assertThat(target.run(Exit.FAILED, "restore", "full", "--storage", large, "--prefix", "p"))
@@ -130,7 +130,7 @@ final class RestoreRoundTripTest {
     var full = dir.resolve("full").toString();
     var log = dir.resolve("log").toString();
     String beforeDestruction;
-    try (var source = new RestoreCluster(dir.resolve("source"), RawFormat.V2)) {
+    try (var source = new RestoreFixture(dir.resolve("source"), RawFormat.V2)) {
       source.rawPut("r\0\0\0a1", "in the full backup", 0);
       source.run(Exit.OK, "log", "start", "--storage", log);
       source.run(Exit.OK, "backup", "full", "--storage", full);
@@ -149,7 +149,7 @@ final class RestoreRoundTripTest {
       source.run(Exit.OK, "log", "flush");
     }
 
-    try (var target = new RestoreCluster(dir.resolve("target"), RawFormat.V2)) {
+    try (var target = new RestoreFixture(dir.resolve("target"), RawFormat.V2)) {
       assertThat(
               target.run(
                   Exit.OK, "restore", "point", "--full", full, "--log", log, "--to", "latest"))

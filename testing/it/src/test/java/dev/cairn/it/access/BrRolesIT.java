@@ -10,7 +10,6 @@ import dev.cairn.benchmarks.br.BrStorage;
 import dev.cairn.it.cluster.ExternalProgram;
 import dev.cairn.it.cluster.GoExamples;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.net.tls.Tls;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
@@ -40,11 +39,11 @@ final class BrRolesIT {
 
   @Test
   void onlyAnAdminBacksUpAndRestores() throws IOException {
-    try (var cluster = new RolesCluster(home);
+    try (var cluster = new RolesFixture();
         var br =
             new BrClient(
-                cluster.leader().clientAddress(),
-                Tls.once(cluster.tls("admin")),
+                cluster.leader().address(),
+                cluster.as("admin").tls(),
                 APIVersion.V2,
                 RealCluster.DEADLINE)) {
       try (var client = cluster.client("one", "one")) {
@@ -55,7 +54,7 @@ final class BrRolesIT {
               txn.put("old/2", LONG_VALUE);
             });
       }
-      var rule = BrClient.rule(RolesCluster.key('x', 1, "old/"), RolesCluster.key('x', 2, "new/"));
+      var rule = BrClient.rule(RolesFixture.key('x', 1, "old/"), RolesFixture.key('x', 2, "new/"));
       var storage = BrStorage.local(home.resolve("backup"));
       var meta = br.backUpTables(storage, List.of(rule.getOldKeyPrefix()), 0);
       for (var name : List.of("viewer", "reader", "monitor", "one", "two", "stranger")) {
@@ -72,14 +71,14 @@ final class BrRolesIT {
   }
 
   private void assertRefused(
-      RolesCluster cluster, String name, BrStorage storage, BackupMeta meta, RewriteRule rule) {
+      RolesFixture cluster, String name, BrStorage storage, BackupMeta meta, RewriteRule rule) {
     var channel = cluster.storeChannel(name, false);
     var backup =
         BackupRequest.newBuilder()
             .setClusterId(meta.getClusterId())
             .setEndVersion(meta.getEndVersion())
-            .setStartKey(RolesCluster.key('x', 1, ""))
-            .setEndKey(RolesCluster.key('x', 2, ""))
+            .setStartKey(RolesFixture.key('x', 1, ""))
+            .setEndKey(RolesFixture.key('x', 2, ""))
             .setStorageBackend(BrStorage.local(home.resolve("refused")).backend())
             .build();
     var download =
@@ -109,12 +108,13 @@ final class BrRolesIT {
                 assertThat(denied.getStatus().getCode()).isEqualTo(Status.Code.PERMISSION_DENIED));
   }
 
-  private String readWithGo(RolesCluster cluster, String operation) {
-    GoExamples.build(Path.of("src/test/go/reader.go").toAbsolutePath().toString(), home);
-    var pd = cluster.leader().clientAddress();
+  private String readWithGo(RolesFixture cluster, String operation) {
+    GoExamples.build(
+        Path.of("src/test/go/reader.go").toAbsolutePath().toString(), cluster.servers.home());
+    var pd = cluster.leader().address();
     try (var reader =
         ExternalProgram.start(
-            cluster.file("reader"), pd, home.toString(), "two", "two", operation)) {
+            cluster.file("reader"), pd, cluster.file(""), "two", "two", operation)) {
       return reader.awaitSuccess(RealCluster.DEADLINE);
     }
   }

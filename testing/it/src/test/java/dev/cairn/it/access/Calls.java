@@ -30,7 +30,7 @@ final class Calls {
 
   private static CallOptions options() {
     return CallOptions.DEFAULT.withDeadlineAfter(
-        RolesCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        RolesFixture.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
   /// Sends an empty message to any method. Returns the first response's bytes as text, or else the

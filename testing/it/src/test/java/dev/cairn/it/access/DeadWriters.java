@@ -16,7 +16,7 @@ import kvproto.kvrpcpb.PrewriteResponse;
 
 /// Leaves the expired locks of transactions in the keyspace `one`. Each changes the keys `NAME/a`,
 /// its primary, and `NAME/b` from `old` to `new`.
-record DeadWriters(RolesCluster cluster) {
+record DeadWriters(RolesFixture cluster) {
   /// How far a writer got.
   enum Stage {
     /// Async commit with both locks, which means committed.
@@ -36,7 +36,7 @@ record DeadWriters(RolesCluster cluster) {
   }
 
   static ByteString key(String name) {
-    return RolesCluster.key('x', 1, name);
+    return RolesFixture.key('x', 1, name);
   }
 
   /// Returns the transaction's start ts.

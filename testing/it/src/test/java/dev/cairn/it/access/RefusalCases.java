@@ -40,7 +40,7 @@ abstract class RefusalCases {
   /// A reader that backs off stays far below this in the 3 s for which it is watched.
   private static final int BLOCKED_REQUESTS_MAX = 150;
 
-  abstract RolesCluster cluster();
+  abstract RolesFixture cluster();
 
   /// An empty request for each unary method that the store has.
   private List<Message> unaryRequests() {
@@ -193,7 +193,7 @@ abstract class RefusalCases {
       var source = Path.of("src/test/go/reader.go").toAbsolutePath().toString();
       GoExamples.build(source, Path.of(cluster().file("")));
     }
-    var pd = cluster().leader().clientAddress();
+    var pd = cluster().leader().address();
     var line = new ArrayList<>(List.of(program, pd, cluster().file(""), name, "one"));
     line.addAll(operations);
     try (var reader = ExternalProgram.start(line.toArray(String[]::new))) {

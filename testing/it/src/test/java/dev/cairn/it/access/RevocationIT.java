@@ -9,10 +9,11 @@ import dev.cairn.client.CairnClient;
 import dev.cairn.client.Range;
 import dev.cairn.client.policy.ReadMode;
 import dev.cairn.it.cluster.CairnProcess;
+import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.ExternalProgram;
 import dev.cairn.it.cluster.GoExamples;
-import dev.cairn.it.cluster.Http;
+import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.Openssl;
 import dev.cairn.it.cluster.RealCluster;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -37,12 +39,12 @@ import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.tikv.shade.com.google.protobuf.ByteString;
 
-/// Revokes certificates and replaces the CA of a [RevocationCluster]. The steps share one cluster,
-/// since its start takes most of the processor time. Only the soak tier replaces the CA and
-/// restarts servers.
+/// Revokes certificates and replaces the CA of a cluster with mutual TLS and no roles. Each Raft
+/// group needs both of its members. The steps share one cluster, since its start takes most of the
+/// processor time. Only the soak tier replaces the CA and restarts servers.
 @Tag("seeded")
 final class RevocationIT {
   private static final List<String> PROTOCOLS = List.of("TLSv1.2", "TLSv1.3");
@@ -51,9 +53,20 @@ final class RevocationIT {
   /// Limits the processor time of the load.
   private static final Duration WRITE_PAUSE = Duration.ofMillis(20);
 
-  @TempDir private Path home;
-  private RevocationCluster cluster;
-  private final String otlpAddress = RevocationCluster.freeAddress();
+  @RegisterExtension
+  static final ClusterExtension CLUSTER =
+      new ClusterExtension(
+          RealCluster.withStores(2)
+              .pds(2)
+              .replicas(2)
+              .tls("admin", "app", "leaked", "late")
+              .inProcess(RealCluster::pds));
+
+  private final RealCluster cluster = CLUSTER.cluster();
+  private final Path home = cluster.home();
+  private final Member firstStore = cluster.stores().getFirst();
+  private final Member lastStore = cluster.stores().getLast();
+  private final String otlpAddress = RealCluster.freeAddress();
   private final List<PingConnection> connections = new ArrayList<>();
 
   @AfterEach
@@ -61,31 +74,17 @@ final class RevocationIT {
     for (var connection : connections) {
       connection.close();
     }
-    if (cluster != null) {
-      cluster.close();
-    }
   }
 
   @Test
   void revokedKeysAreShutOutAndOtherClientsAreNotDisturbed() throws Exception {
     GoExamples.build("./bank", home);
-    cluster = new RevocationCluster(home);
-    cluster.start();
-    try {
-      keysInUseAreRefused();
-      aLeakedKeyLosesEveryPort();
-      if (TestSize.IS_SOAK) {
-        underWrites(this::keysAndTheAuthorityAreReplaced);
-        revocationsOutlastRestarts();
-      }
-    } catch (AssertionError | RuntimeException failure) {
-      failure.addSuppressed(
-          new AssertionError(
-              cluster
-                  .servers()
-                  .map(server -> server.logTail(15))
-                  .collect(Collectors.joining("\n\n"))));
-      throw failure;
+
+    keysInUseAreRefused();
+    aLeakedKeyLosesEveryPort();
+    if (TestSize.IS_SOAK) {
+      underWrites(this::keysAndTheAuthorityAreReplaced);
+      revocationsOutlastRestarts();
     }
   }
 
@@ -94,29 +93,27 @@ final class RevocationIT {
         home.resolve("leaked.pem"),
         Files.createDirectory(home.resolve("replaced")).resolve("late-1f.pem"));
     assertFails(revoke("late"), "several valid keys", "late-1f.pem");
-    assertFails(revoke("server"), "in use by PD member", "store ", "cairn cert renew");
+    assertFails(revoke(RealCluster.MEMBER), "in use by PD member", "store ", "cairn cert renew");
     assertFails(revoke("admin"), "in use by this command");
     assertFails(revoke("ca"), "is a CA");
     assertFails(revoke(hash("ca")), "in use by");
     assertFails(revoke("missing"), "missing.pem does not exist");
-    assertThat(cluster.cairn("cert", "revoked").checkedOutput()).hasLineCount(1);
+    assertThat(cairn("cert", "revoked").checkedOutput()).hasLineCount(1);
   }
 
   private void aLeakedKeyLosesEveryPort() throws IOException {
     var ports =
-        Stream.of(
-                cluster.pdAddresses,
-                cluster.peerAddresses,
-                cluster.storeAddresses,
-                cluster.statusAddresses)
-            .flatMap(List::stream)
+        cluster.members().stream()
+            .flatMap(
+                server -> Stream.of(server.address(), server.statusAddress(), server.peerAddress()))
+            .distinct()
             .toList();
     var key = ByteString.copyFromUtf8("official");
     try (var gateway = gateway();
         var bank =
             ExternalProgram.start(
                 file("bank"),
-                "-pd=" + cluster.pdAddresses.getFirst(),
+                "-pd=" + cluster.pd().address(),
                 "-duration=1h",
                 GoExamples.BANK_PAUSE,
                 "-ca=" + file("ca.pem"),
@@ -124,10 +121,11 @@ final class RevocationIT {
                 "-key=" + file("leaked.key"));
         var official =
             OfficialClient.connectTls(
-                cluster.pd(), file("ca.pem"), file("leaked.pem"), file("leaked.key"));
-        var admin = cluster.client("admin")) {
+                cluster.pdAddresses(), file("ca.pem"), file("leaked.pem"), file("leaked.key"));
+        var admin = cluster.as("admin").client().connect()) {
       gateway.start();
-      awaiting("the gateway's port").until(() -> cluster.get("leaked", otlpAddress).status() != 0);
+      awaiting("the gateway's port")
+          .until(() -> cluster.as("leaked").get(otlpAddress).status() != 0);
       GoExamples.awaitTransfers(bank);
       official.raw().put(key, key);
       var resuming = contextsWithSessions("leaked", ports);
@@ -144,13 +142,13 @@ final class RevocationIT {
       assertThat(connect(contexts("admin"), ports)).allMatch(PingConnection::isServed);
       awaiting("the gateway closes them")
           .until(() -> toGateway.stream().noneMatch(PingConnection::isServed));
-      assertThat(cluster.get("leaked", otlpAddress).status()).isZero();
-      assertThat(cluster.get("app", otlpAddress).status()).isNotZero();
+      assertThat(cluster.as("leaked").get(otlpAddress).status()).isZero();
+      assertThat(cluster.as("app").get(otlpAddress).status()).isNotZero();
       int transfers = transfers(admin);
       assertThatThrownBy(() -> official.raw().get(key)).isInstanceOf(RuntimeException.class);
       assertThat(transfers(admin)).isPositive().isEqualTo(transfers);
     }
-    assertThat(cluster.cairn("cert", "revoked").checkedOutput())
+    assertThat(cairn("cert", "revoked").checkedOutput())
         .containsPattern(hash("leaked") + " +leaked +4 of 4");
   }
 
@@ -166,7 +164,7 @@ final class RevocationIT {
         Files.writeString(
             home.resolve("gateway.toml"),
             "status-addr = '127.0.0.1:0'\n[cairn]\npd = ['%s']\n%s\n[otlp]\naddr = '%s'\n%s\n"
-                .formatted(cluster.pdAddresses.getFirst(), tls, otlpAddress, tls));
+                .formatted(cluster.pd().address(), tls, otlpAddress, tls));
     return new CairnProcess(
         "gateway", home.resolve("gateway.log"), List.of("gateway", "--config=" + config));
   }
@@ -174,7 +172,7 @@ final class RevocationIT {
   /// The client does not repeat a raw write whose connection has closed.
   private void underWrites(Step step) throws IOException {
     var isDone = new AtomicBoolean();
-    try (var client = cluster.client("app")) {
+    try (var client = cluster.as("app").client().connect()) {
       useEveryStore(client);
       Runnable write =
           () -> {
@@ -212,31 +210,27 @@ final class RevocationIT {
     var next = new Openssl(Files.createDirectory(home.resolve("next")));
     var oldAuthority = hash("ca");
     var oldApp = hash("app");
-    var oldServer = Files.copy(home.resolve("server.pem"), home.resolve("old-server.pem"));
+    var oldServer = Files.copy(home.resolve("member.pem"), home.resolve("old-server.pem"));
     replace("ca.pem", read("ca.pem") + read("next/ca.pem"));
-    cluster.awaitLoaded(loaded -> loaded.contains(hash("next/ca")));
+    awaitLoaded(loaded -> loaded.contains(hash("next/ca")));
     reissue(next, "app");
     reissue(next, "admin");
     awaitAnotherReload();
     revoke(oldApp).assertSuccess();
     // The client has left its old connections, so no write could have been on one.
-    assertThat(cluster.stores).noneMatch(store -> store.output().contains("CN=app"));
-    reissue(next, "server");
-    cluster.awaitLoaded(loaded -> loaded.contains(hash("server")));
+    assertThat(cluster.stores()).noneMatch(store -> store.process().output().contains("CN=app"));
+    reissue(next, RealCluster.MEMBER);
+    awaitLoaded(loaded -> loaded.contains(hash(RealCluster.MEMBER)));
     revoke(oldServer.toString()).assertSuccess();
 
-    var ports =
-        List.of(
-            cluster.pdAddresses.getFirst(),
-            cluster.storeAddresses.getFirst(),
-            cluster.statusAddresses.getFirst());
+    var ports = List.of(cluster.pd().address(), firstStore.address(), firstStore.statusAddress());
     var resuming = contextsWithSessions("late", ports);
     var open = connect(contexts("late"), ports);
     assertThat(open).allMatch(PingConnection::isServed);
     replace("ca.pem", read("next/ca.pem"));
     awaiting("the connections of the old CA are closed")
         .until(() -> open.stream().filter(PingConnection::isServed).toList(), List::isEmpty);
-    cluster.awaitLoaded(loaded -> !loaded.contains(oldAuthority));
+    awaitLoaded(loaded -> !loaded.contains(oldAuthority));
     assertThat(connect(resuming, ports)).noneMatch(PingConnection::isServed);
     reissue(next, "late");
   }
@@ -253,49 +247,48 @@ final class RevocationIT {
     var authorities = read("ca.pem");
     var _ = new Openssl(Files.createDirectories(home.resolve("unused")));
     replace("ca.pem", authorities + read("unused/ca.pem"));
-    cluster.awaitLoaded(loaded -> loaded.contains(hash("unused/ca")));
+    awaitLoaded(loaded -> loaded.contains(hash("unused/ca")));
     replace("ca.pem", authorities);
-    cluster.awaitLoaded(loaded -> !loaded.contains(hash("unused/ca")));
+    awaitLoaded(loaded -> !loaded.contains(hash("unused/ca")));
   }
 
   private void revocationsOutlastRestarts() throws IOException {
-    var store = cluster.stores.getLast();
+    var store = lastStore.process();
     store.kill();
     assertFails(revoke("late"), "nothing was revoked", "--allow-unreachable");
     assertFails(
-        cluster.cairn("cert", "revoke", file("late.pem"), "--allow-unreachable"),
-        "has not confirmed: unreachable at " + cluster.statusAddresses.getLast(),
+        cairn("cert", "revoke", file("late.pem"), "--allow-unreachable"),
+        "has not confirmed: unreachable at " + lastStore.statusAddress(),
         "3 of 4 servers");
     store.start();
-    assertRefusesLateOnceOpen(cluster.storeAddresses.getLast());
+    assertRefusesLateOnceOpen(lastStore.address());
 
-    cluster.servers().forEach(CairnProcess::kill);
+    cluster.members().forEach(server -> server.process().kill());
     store.start();
-    assertRefusesLateOnceOpen(cluster.statusAddresses.getLast());
-    try (var http =
-        new Http(
-            cluster.authority.sslContext("admin"), RealCluster.DEADLINE, RealCluster.DEADLINE)) {
-      for (var path : List.of("/config", "/tls/revoked")) {
-        assertThat(
-                http.send("POST", "https://" + cluster.statusAddresses.getLast() + path, "{}")
-                    .body())
-            .contains("accepts no change until");
-      }
+    assertRefusesLateOnceOpen(lastStore.statusAddress());
+    for (var path : List.of("/config", "/tls/revoked")) {
+      assertThat(cluster.as("admin").send("POST", lastStore.statusAddress() + path, "{}").body())
+          .contains("accepts no change until");
     }
-    cluster.pds.getFirst().start();
-    assertRefusesLateOnceOpen(cluster.peerAddresses.getFirst());
-    assertRefusesLateOnceOpen(cluster.pdAddresses.getFirst());
+    cluster.pd().process().start();
+    assertRefusesLateOnceOpen(cluster.pd().peerAddress());
+    assertRefusesLateOnceOpen(cluster.pd().address());
 
     // Only PD's metadata is left, as after a recovery from saved metadata.
     store.kill();
-    cluster.pds.getFirst().kill();
-    Files.delete(home.resolve("pd0/REVOKED_KEYS"));
-    Files.delete(home.resolve("pd1/REVOKED_KEYS"));
-    cluster.pds.forEach(CairnProcess::start);
-    for (var pd : cluster.pdAddresses) {
-      awaiting(pd + " has the keys again")
+    cluster.pd().process().kill();
+    for (var pd : cluster.pds()) {
+      Files.delete(pd.dataDir().resolve("REVOKED_KEYS"));
+    }
+    cluster.pds().forEach(pd -> pd.process().start());
+    for (var pd : cluster.pds()) {
+      awaiting(pd.name() + " has the keys again")
           .until(() ->
-              cluster.get("admin", pd + "/pd/api/v1/tls/revoked").body().contains(hash("leaked")));
+              cluster
+                  .as("admin")
+                  .get(pd.address() + "/pd/api/v1/tls/revoked")
+                  .body()
+                  .contains(hash("leaked")));
     }
   }
 
@@ -310,7 +303,7 @@ final class RevocationIT {
   /// One for each protocol, since a context keeps one session per server.
   private Map<String, SSLContext> contexts(String name) {
     return PROTOCOLS.stream()
-        .collect(Collectors.toMap(protocol -> protocol, _ -> cluster.authority.sslContext(name)));
+        .collect(Collectors.toMap(protocol -> protocol, _ -> cluster.authority().sslContext(name)));
   }
 
   /// A session is resumed only if its connection has not failed, so these are not used again.
@@ -332,8 +325,28 @@ final class RevocationIT {
     return List.copyOf(connections.subList(first, connections.size()));
   }
 
+  /// Waits until the certificates that each server has loaded satisfy `condition`.
+  private void awaitLoaded(Predicate<String> condition) {
+    for (var server : cluster.members()) {
+      var path = cluster.pds().contains(server) ? "/pd/api/v1/tls" : "/tls";
+      awaiting(server.name() + " reloads its files")
+          .pollInterval(Duration.ofSeconds(1))
+          .until(
+              () -> cluster.as("admin").get(server.statusAddress() + path),
+              response -> response.status() == 200 && condition.test(response.body()));
+    }
+  }
+
+  private Command cairn(String... arguments) {
+    // On a busy machine PD may be electing a leader.
+    return awaiting("PD answers")
+        .until(
+            () -> cluster.as("admin").cairn(Duration.ofSeconds(60), arguments),
+            result -> !result.output().contains("PD is unreachable"));
+  }
+
   private Command revoke(String certificate) {
-    return cluster.cairn("cert", "revoke", "--dir=" + home, certificate);
+    return cairn("cert", "revoke", "--dir=" + home, certificate);
   }
 
   private static void assertFails(Command command, String... texts) {

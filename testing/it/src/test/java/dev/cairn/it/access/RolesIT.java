@@ -1,7 +1,7 @@
 package dev.cairn.it.access;
 
-import static dev.cairn.it.access.RolesCluster.ANONYMOUS;
-import static dev.cairn.it.access.RolesCluster.key;
+import static dev.cairn.it.access.RolesFixture.ANONYMOUS;
+import static dev.cairn.it.access.RolesFixture.key;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -11,10 +11,10 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.cairn.client.CairnClient;
 import dev.cairn.it.cluster.CairnClients;
+import dev.cairn.it.cluster.ChannelCache;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.pd.PdServer;
 import io.grpc.Channel;
-import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,11 +42,10 @@ import kvproto.tikvpb.BatchCommandsRequest.Request;
 import kvproto.tikvpb.TikvGrpc;
 import org.assertj.core.api.Assertions;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,21 +56,15 @@ final class RolesIT extends RefusalCases {
   private static final String DENIED = "permission denied for";
   private static final ByteString VALUE = ByteString.copyFromUtf8("secret-value");
 
-  @TempDir private static Path home;
-  private static RolesCluster cluster;
+  @AutoClose private static RolesFixture cluster;
 
   @BeforeAll
-  static void start() throws IOException {
-    cluster = new RolesCluster(home);
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
+  static void start() {
+    cluster = new RolesFixture();
   }
 
   @Override
-  RolesCluster cluster() {
+  RolesFixture cluster() {
     return cluster;
   }
 
@@ -94,7 +87,7 @@ final class RolesIT extends RefusalCases {
   /// The leader's routes, with a value for each path parameter. HEAD has the permission of GET, and
   /// no response body to tell a denial by.
   private static List<String> pdRoutes() {
-    return cluster.leader().routes().stream()
+    return cluster.leaderServer().routes().stream()
         .filter(route -> route.matches("(GET|POST|PUT|PATCH|DELETE) .*"))
         .map(route -> route.replaceAll(":\\w+|\\*", "1").replaceFirst("^\\w+ /(\\w+\\.)", "$1"))
         .distinct()
@@ -117,7 +110,7 @@ final class RolesIT extends RefusalCases {
     var routes = pdRoutes();
     assertThat(routes)
         .contains("pdpb.PD/PutStore", "etcdserverpb.KV/Put", "DELETE /pd/api/v1/store/1");
-    var http = (forwarded ? cluster.follower() : cluster.leader()).clientAddress();
+    var http = (forwarded ? cluster.follower() : cluster.leader()).address();
     assertThat(permitted("reader", routes, cluster.pdChannel("reader", forwarded), http))
         .containsExactlyInAnyOrderElementsOf(ReviewedReads.PD);
   }
@@ -195,7 +188,7 @@ final class RolesIT extends RefusalCases {
 
   /// Sends a write that costs hundreds of request units and changes nothing.
   private static String busyReason(String name, int keyspace, boolean forwarded) {
-    var key = RolesCluster.key('r', keyspace, "absent".repeat(1000));
+    var key = RolesFixture.key('r', keyspace, "absent".repeat(1000));
     var request =
         RawBatchDeleteRequest.newBuilder()
             .setContext(cluster.context(key))
@@ -226,7 +219,7 @@ final class RolesIT extends RefusalCases {
                 cluster.storeChannel("stranger", false),
                 status))
         .containsExactlyInAnyOrder("GET /status", "GET /livez", "GET /ready");
-    var pd = cluster.leader().clientAddress();
+    var pd = cluster.leader().address();
     assertThat(permitted("stranger", pdRoutes(), cluster.pdChannel("stranger", false), pd))
         .containsExactlyInAnyOrder("GET /livez", "GET /ready");
   }
@@ -234,8 +227,7 @@ final class RolesIT extends RefusalCases {
   @Test
   void onlyProbesWorkWithoutACertificate() {
     var status = cluster.store.statusAddress().toString();
-    for (var address :
-        List.of(cluster.leader().clientAddress(), cluster.follower().clientAddress(), status)) {
+    for (var address : List.of(cluster.leader().address(), cluster.follower().address(), status)) {
       assertThat(cluster.http(ANONYMOUS, address, "GET /livez", "").status()).isEqualTo(200);
       assertThat(cluster.http(ANONYMOUS, address, "GET /ready", "").status()).isIn(200, 503);
       for (var route : List.of("GET /metrics", "POST /livez", "GET /pd/api/v1/members")) {
@@ -244,21 +236,23 @@ final class RolesIT extends RefusalCases {
     }
     assertThat(Calls.sendEmpty(cluster.pdChannel(ANONYMOUS, true), "pdpb.PD/GetMembers"))
         .isEqualTo("UNAUTHENTICATED PD requires a client certificate");
-    var client = CairnClient.builder(cluster.leader().clientAddress()).tls(home.resolve("ca.pem"));
+    var client =
+        CairnClient.builder(cluster.leader().address()).tls(Path.of(cluster.file("ca.pem")));
     assertThat(CairnClients.connectFailure(client)).hasMessageContaining("certificate");
   }
 
   @Test
   void withoutRolesPdNeedsACertificateForEverythingButProbes() {
-    try (var pd = cluster.startPdWithoutRoles()) {
-      var address = pd.clientAddress();
-      assertThat(cluster.http(ANONYMOUS, address, "GET /livez", "").status()).isEqualTo(200);
-      assertThat(Calls.sendEmpty(cluster.channel(ANONYMOUS, address), "etcdserverpb.KV/Put"))
+    try (var plain = RealCluster.withStores(0).tls("stranger").inProcess().start();
+        var channels = new ChannelCache(plain.as(ANONYMOUS).files())) {
+      var address = plain.pd().address();
+      assertThat(plain.as(ANONYMOUS).get(address + "/livez").status()).isEqualTo(200);
+      assertThat(Calls.sendEmpty(channels.to(address), "etcdserverpb.KV/Put"))
           .startsWith("UNAUTHENTICATED");
-      var create = "POST /pd/api/v2/keyspaces";
-      assertThat(cluster.http(ANONYMOUS, address, create, "{\"name\": \"a\"}").status())
+      var create = address + "/pd/api/v2/keyspaces";
+      assertThat(plain.as(ANONYMOUS).send("POST", create, "{\"name\": \"a\"}").status())
           .isEqualTo(403);
-      assertThat(cluster.http("stranger", address, create, "{\"name\": \"a\"}").status())
+      assertThat(plain.as("stranger").send("POST", create, "{\"name\": \"a\"}").status())
           .isEqualTo(200);
     }
   }
@@ -267,7 +261,7 @@ final class RolesIT extends RefusalCases {
   @SuppressWarnings({"try", "InterruptedExceptionSwallowed"}) // TiSession.close throws Exception
   void theOfficialClientWorksWithinItsRole() throws Exception {
     var key = org.tikv.shade.com.google.protobuf.ByteString.copyFromUtf8("official");
-    try (var session = cluster.officialClient("one", RolesCluster.TIMEOUT);
+    try (var session = cluster.officialClient("one", RolesFixture.TIMEOUT);
         var raw = session.createRawClient()) {
       raw.put(key, key);
       assertThat(raw.scan(key, 10)).hasSize(1);
@@ -283,7 +277,7 @@ final class RolesIT extends RefusalCases {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void onlyAnAdminSeesTheDashboard(boolean forwarded) {
-    var pd = (forwarded ? cluster.follower() : cluster.leader()).clientAddress();
+    var pd = (forwarded ? cluster.follower() : cluster.leader()).address();
     for (var path : List.of("/", "/assets/uplot/uPlot.esm.js", "/api/overview")) {
       var route = "GET /dashboard" + path;
       assertThat(cluster.http("admin", pd, route, "").status()).isEqualTo(200);
@@ -296,7 +290,7 @@ final class RolesIT extends RefusalCases {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void onlyAnAdminLooksUpRegionsByBinaryKey(boolean forwarded) {
-    var pd = (forwarded ? cluster.follower() : cluster.leader()).clientAddress();
+    var pd = (forwarded ? cluster.follower() : cluster.leader()).address();
     var route = "GET /pd/api/v1/regions/key?key=t%80%00";
     assertThat(cluster.http("admin", pd, route, "").body()).contains("start_key");
     assertThat(cluster.http("reader", pd, route, "").status()).isEqualTo(403);
@@ -304,9 +298,9 @@ final class RolesIT extends RefusalCases {
 
   @Test
   void theDashboardAsksTheOtherNodesOverTls() {
-    var pd = cluster.leader().clientAddress();
+    var pd = cluster.leader().address();
     await()
-        .atMost(RolesCluster.TIMEOUT)
+        .atMost(RolesFixture.TIMEOUT)
         .untilAsserted(() -> {
           assertThat(dashboardView(pd, "topology").findValues("readiness"))
               .hasSize(3)
@@ -320,11 +314,11 @@ final class RolesIT extends RefusalCases {
 
   @Test
   void aFollowerCopiesTheHistoryWhichOnlyAMemberMayRead() {
-    var peer = cluster.followerPeerAddress();
-    var route = "GET /pd/history?source=0&version=0&cluster=" + cluster.leader().clusterId();
-    var leader = dashboardView(cluster.leader().clientAddress(), "overview").at("/meta/leader");
+    var peer = cluster.follower().peerAddress();
+    var route = "GET /pd/history?source=0&version=0&cluster=" + cluster.leaderServer().clusterId();
+    var leader = dashboardView(cluster.leader().address(), "overview").at("/meta/leader");
     await()
-        .atMost(RolesCluster.TIMEOUT)
+        .atMost(RolesFixture.TIMEOUT)
         .untilAsserted(() ->
             assertThat(cluster.http("member", peer, route, "").body())
                 .contains("PD member " + leader.asText() + " became the leader"));
@@ -339,7 +333,7 @@ final class RolesIT extends RefusalCases {
 
   @Test
   void anAdminCannotActAsAMember() {
-    var peerPort = cluster.channel("admin", cluster.peerAddress);
+    var peerPort = cluster.channel("admin", cluster.servers.pd().peerAddress());
     for (var method : List.of("tikvpb.Tikv/BatchRaft", "tikvpb.Tikv/Snapshot")) {
       assertThat(Calls.sendEmpty(peerPort, method)).contains(DENIED, "member role");
       assertThat(Calls.sendEmpty(cluster.storeChannel("admin", true), method)).contains(DENIED);
@@ -373,7 +367,7 @@ final class RolesIT extends RefusalCases {
     assertThat(cluster.cairn("admin", "ctl", "metadata", "save", file)).startsWith("0 ");
     assertThat(cluster.cairn("one", "pd-recover")).contains(DENIED, "admin");
     assertThat(cluster.cairn("admin", "pd-recover")).contains("already serves");
-    var pd = cluster.follower().clientAddress();
+    var pd = cluster.follower().address();
     var poll = "POST /pd/api/v1/recovery/poll";
     var body = "{\"cluster\": 1, \"store\": 1}";
     assertThat(cluster.http("admin", pd, poll, body).body()).contains(DENIED, "member role");
@@ -543,9 +537,9 @@ final class RolesIT extends RefusalCases {
         .startsWith("0 ");
     Calls.unary(cluster.storeChannel("two", false), put(1, "audited"));
     await()
-        .atMost(RolesCluster.TIMEOUT)
+        .atMost(RolesFixture.TIMEOUT)
         .untilAsserted(() ->
-            assertThat(cluster.storeAuditLines())
+            assertThat(Files.readAllLines(cluster.servers.stores().getFirst().auditLog()))
                 .anyMatch(line -> line.matches(auditLine("admin", "POST /config", "200")))
                 .anyMatch(line -> line.matches(auditLine("admin", "backup.Backup/backup", "OK")))
                 .anyMatch(line -> line.matches(auditLine("two", "tikvpb.Tikv/RawPut", "denied")))
@@ -555,19 +549,16 @@ final class RolesIT extends RefusalCases {
 
   @Test
   void aPdFollowerAuditsForwardedActionsUnderTheCallersName() {
-    PdServer follower = cluster.follower();
+    var follower = cluster.follower();
     var created =
         cluster.http(
-            "admin",
-            follower.clientAddress(),
-            "POST /pd/api/v2/keyspaces",
-            "{\"name\": \"three\"}");
+            "admin", follower.address(), "POST /pd/api/v2/keyspaces", "{\"name\": \"three\"}");
     assertThat(created.status()).isEqualTo(200);
     Calls.sendEmpty(cluster.pdChannel("admin", true), "etcdserverpb.KV/Put");
     await()
-        .atMost(RolesCluster.TIMEOUT)
+        .atMost(RolesFixture.TIMEOUT)
         .untilAsserted(() ->
-            assertThat(cluster.auditLines(follower))
+            assertThat(Files.readAllLines(follower.auditLog()))
                 .anyMatch(
                     line -> line.matches(auditLine("admin", "POST /pd/api/v2/keyspaces", "200")))
                 .anyMatch(line ->
@@ -610,11 +601,11 @@ final class RolesIT extends RefusalCases {
     var audited = auditLine("monitor", "etcdserverpb.KV/Range", "denied");
     // Repeated, because other tests may have used up this minute's audit lines for denials.
     await()
-        .atMost(RolesCluster.TIMEOUT.multipliedBy(2))
+        .atMost(RolesFixture.TIMEOUT.multipliedBy(2))
         .untilAsserted(() -> {
           assertThat(etcdReads("monitor", forwarded, "\0 \0"))
               .allMatch(result -> result.contains(DENIED));
-          assertThat(cluster.auditLines(pd)).anyMatch(line -> line.matches(audited));
+          assertThat(Files.readAllLines(pd.auditLog())).anyMatch(line -> line.matches(audited));
         });
   }
 
@@ -643,7 +634,7 @@ final class RolesIT extends RefusalCases {
 
   @Test
   void aViewerSeesTheDashboardButNoDataAndItsDenialsAreCounted() {
-    var pd = cluster.follower().clientAddress();
+    var pd = cluster.follower().address();
     assertThat(cluster.http("viewer", pd, "GET /dashboard/api/jobs", "").body()).contains("runs");
     var changes =
         pdRoutes().stream()

@@ -26,8 +26,7 @@ final class BackupCommands {
   }
 
   void flushLog() {
-    var timeout = "--timeout=" + RealCluster.DEADLINE.toSeconds() + "s";
-    Command.cairn(List.of("log", "flush", timeout, "--pd", cluster.pdAddresses())).assertSuccess();
+    cluster.caller().cairn(RealCluster.DEADLINE, "log", "flush").assertSuccess();
   }
 
   String logStatus() {

@@ -26,14 +26,6 @@ final class BackupIT {
   private static final List<String> PREFIXES = List.of("a", "g", "n", "t");
   private static final ByteString RAW_KEY = ByteString.copyFromUtf8(RawPairs.START);
 
-  /// Leaders move only when the test moves them, so that flushes can be counted.
-  private static final List<String> NO_BALANCING =
-      List.of(
-          "--set",
-          "schedule.leader-schedule-limit=0",
-          "--set",
-          "schedule.hot-region-schedule-limit=0");
-
   /// The data as of a timestamp.
   private record State(long ts, Map<String, String> balances, Map<String, String> rawPairs) {}
 
@@ -55,21 +47,26 @@ final class BackupIT {
   private static void run(Destination destination, Function<RealCluster, List<Member>> inProcess)
       throws IOException {
     try (var cluster =
-        new RealCluster(3, RealCluster.STABLE_LEADERS, NO_BALANCING).inProcess(inProcess)) {
+        RealCluster.withStores(3)
+            .stableLeaders()
+            // Leaders move only when the test moves them, so that flushes can be counted.
+            .pdSettings("schedule.leader-schedule-limit=0", "schedule.hot-region-schedule-limit=0")
+            .inProcess(inProcess)
+            .start()) {
       try {
-        cluster.start();
         var commands = new BackupCommands(cluster, destination);
         var middle = backUp(cluster, destination, commands);
 
         cluster.members().forEach(member -> member.process().close());
         cluster.members().forEach(Member::wipe);
-        cluster.inProcess().start();
+        cluster.members().forEach(member -> member.process().runInProcess());
+        cluster.start();
         commands.restorePoint(middle.ts());
 
         assertRestored(cluster, middle);
         assertNoSecretsInLogs(cluster, destination);
       } catch (AssertionError | RuntimeException failure) {
-        failure.addSuppressed(new AssertionError(cluster.describe()));
+        cluster.addStateTo(failure);
         throw failure;
       }
     }

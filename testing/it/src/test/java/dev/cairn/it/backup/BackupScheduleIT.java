@@ -3,13 +3,10 @@ package dev.cairn.it.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.cairn.it.cluster.CairnClients;
-import dev.cairn.it.cluster.Command;
+import com.google.common.collect.ObjectArrays;
 import dev.cairn.it.cluster.RealCluster;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,8 +34,7 @@ final class BackupScheduleIT {
   @Test
   void anotherEndpointGetsANewLogAndBackup(@TempDir Path directory) throws IOException {
     try (var s3 = new S3Destination(directory);
-        var cluster = new RealCluster(1).inProcess()) {
-      cluster.start();
+        var cluster = RealCluster.withStores(1).inProcess().start()) {
       var set = "backup schedule set --wait";
       cairn(cluster, set, "--storage", s3.fullUrl());
       var log = awaitStatus(cluster, "/backups", "1").at("/log/storage");
@@ -53,15 +49,13 @@ final class BackupScheduleIT {
 
   private static void run(Destination destination) {
     long middle;
-    try (var source = RealCluster.withPds(3, 3).inProcess()) {
-      source.start();
+    try (var source = RealCluster.withStores(3).pds(3).inProcess().start()) {
       middle = backUp(source, destination);
     }
-    try (var target = new RealCluster(1).inProcess()) {
-      target.start();
+    try (var target = RealCluster.withStores(1).inProcess().start()) {
       // PD may move a leader at that time, which leaves a gap of raw data.
       withStorage(target, destination, "restore point --allow-incomplete --to=" + middle);
-      try (var client = CairnClients.patient(target.pdAddresses()).connect()) {
+      try (var client = target.cairnClient().connect()) {
         assertThat(client.txn().snapshot().get("state")).contains("middle");
         assertThat(client.raw().get("raw" + (VALUES - 1))).isPresent();
       }
@@ -70,7 +64,7 @@ final class BackupScheduleIT {
 
   /// Returns a time after both faults.
   private static long backUp(RealCluster cluster, Destination destination) {
-    try (var client = CairnClients.patient(cluster.pdAddresses()).connect()) {
+    try (var client = cluster.cairnClient().connect()) {
       for (int i = 0; i < VALUES; i++) {
         client.raw().put("raw" + i, "v".repeat(VALUE_BYTES));
       }
@@ -80,9 +74,7 @@ final class BackupScheduleIT {
       var runner = cluster.pdView().storeAddress(running.path("store_id").asLong());
 
       cluster.pdLeader().process().kill();
-      cluster.stores().stream()
-          .filter(store -> store.address().equals(runner))
-          .forEach(store -> store.process().kill());
+      cluster.storeAt(runner).process().kill();
 
       var status = awaitStatus(cluster, "/backups", "1");
       assertThat(status.toString()).doesNotContain(destination.secrets());
@@ -127,9 +119,8 @@ final class BackupScheduleIT {
   }
 
   private static String cairn(RealCluster cluster, String line, String... more) {
-    var arguments = new ArrayList<>(List.of(line.split(" ", -1)));
-    arguments.addAll(List.of(more));
-    arguments.addAll(List.of("--pd", cluster.pdAddresses()));
-    return Command.cairn(arguments).checkedOutput();
+    return cluster
+        .cairn(ObjectArrays.concat(line.split(" ", -1), more, String.class))
+        .checkedOutput();
   }
 }

@@ -33,7 +33,7 @@ final class BrBadInputIT {
   private static final Table TABLE = new Table(100);
   private static final AtomicLong NEXT_TABLE_ID = new AtomicLong(200);
 
-  private static BrCluster cluster;
+  private static BrFixture cluster;
 
   private final RewriteRule rule =
       BrClient.rule(TABLE.prefix(), Table.prefix(NEXT_TABLE_ID.getAndIncrement()));
@@ -44,7 +44,7 @@ final class BrBadInputIT {
 
   @BeforeAll
   static void start() {
-    cluster = BrCluster.start(1);
+    cluster = BrFixture.start(1);
     TABLE.write(cluster.client, 0, 600);
   }
 
@@ -55,7 +55,7 @@ final class BrBadInputIT {
 
   @BeforeEach
   void backUp() {
-    storage = BrStorage.local(directory.resolve("backup")).withKey(BrCluster.KEY);
+    storage = BrStorage.local(directory.resolve("backup")).withKey(BrFixture.KEY);
     meta = cluster.br.backUpTables(storage, List.of(TABLE.prefix()), 0);
   }
 

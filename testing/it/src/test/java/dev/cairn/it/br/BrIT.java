@@ -44,12 +44,12 @@ final class BrIT {
   private final RewriteRule itemsRule = BrClient.rule(items.prefix(), Table.prefix(200));
 
   @TempDir private Path directory;
-  private BrCluster cluster;
+  private BrFixture cluster;
   private long pendingTs;
 
   @Test
   void tablesAreRestoredUnderNewPrefixesThroughSplitsAndDeadLeaders() throws IOException {
-    try (var started = BrCluster.start(3)) {
+    try (var started = BrFixture.start(3)) {
       cluster = started;
       try {
         fill();
@@ -62,14 +62,14 @@ final class BrIT {
         backUpAndRestoreChanges(meta.getEndVersion());
         restoreWithCairn();
       } catch (AssertionError | RuntimeException failure) {
-        failure.addSuppressed(new AssertionError(cluster.servers.describe()));
+        cluster.servers.addStateTo(failure);
         throw failure;
       }
     }
   }
 
   private BrStorage storage(String name) {
-    return BrStorage.local(directory.resolve(name)).withKey(BrCluster.KEY);
+    return BrStorage.local(directory.resolve(name)).withKey(BrFixture.KEY);
   }
 
   /// Leaves overwritten and deleted versions, and the locks of three transactions.
@@ -124,7 +124,7 @@ final class BrIT {
   }
 
   private void atLeader(ByteString key, BiFunction<TikvBlockingStub, Context, Boolean> call) {
-    var stored = BrCluster.encoded(key);
+    var stored = BrFixture.encoded(key);
     RealCluster.awaiting("the leader accepts the request")
         .until(() -> {
           var leader = cluster.servers.replica(cluster.servers.awaitLeader(stored), stored);
@@ -138,7 +138,7 @@ final class BrIT {
     var fault =
         new Fault(() -> {
           cluster.split(splitKey);
-          cluster.servers.awaitLeader(BrCluster.encoded(splitKey)).process().kill();
+          cluster.servers.awaitLeader(BrFixture.encoded(splitKey)).process().kill();
         });
     cluster.br.setListener(fault);
     var meta = cluster.br.backUpTables(storage, tables, 0);
@@ -174,7 +174,7 @@ final class BrIT {
 
   /// The client starts again with downloads on every replica, so the store must come back.
   private void restoreThroughDeadLeader(BrStorage storage, BackupMeta meta) {
-    var key = BrCluster.encoded(Table.recordKey(itemsRule.getNewKeyPrefix(), 0));
+    var key = BrFixture.encoded(Table.recordKey(itemsRule.getNewKeyPrefix(), 0));
     Fault fault =
         new Fault(() -> cluster.servers.awaitLeader(key).process().kill()) {
           @Override
@@ -197,7 +197,7 @@ final class BrIT {
 
   private void restoreThroughLeaderTransfer(BrStorage storage, BackupMeta meta) {
     var rule = BrClient.rule(items.prefix(), Table.prefix(202));
-    var key = BrCluster.encoded(Table.recordKey(rule.getNewKeyPrefix(), 0));
+    var key = BrFixture.encoded(Table.recordKey(rule.getNewKeyPrefix(), 0));
     var fault = new Fault(() -> transferLeader(key));
     cluster.br.setListener(fault);
     cluster.br.restoreTables(storage, meta, List.of(rule));
@@ -257,7 +257,7 @@ final class BrIT {
         "restore",
         "full",
         "--storage=" + directory.resolve("txn"),
-        "--crypter.key=" + BrCluster.KEY,
+        "--crypter.key=" + BrFixture.KEY,
         "--prefix=copy/");
     orders.assertStoredAs(cluster.client, copyFromUtf8("copy/").concat(orders.prefix()));
     items.assertStoredAs(cluster.client, copyFromUtf8("copy/").concat(items.prefix()));

@@ -8,11 +8,11 @@ import dev.cairn.benchmarks.br.BrChecksum;
 import dev.cairn.benchmarks.br.BrClient;
 import dev.cairn.benchmarks.br.BrStorage;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.net.tls.Tls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import kvproto.backup.BackupMeta;
 import kvproto.backup.File;
@@ -41,20 +41,23 @@ final class BrLargeFileIT {
   void aFileLargerThanTheHeapIsRestored() throws IOException, RocksDBException {
     var meta = writeBackup();
     assertThat(meta.getFiles(0).getSize()).isGreaterThan(300L << 20);
-    var servers = new RealCluster(3, RealCluster.STABLE_LEADERS).inProcess(RealCluster::pds);
-    for (var store : servers.stores()) {
-      // This variable overrides the command line.
-      store.process().addEnvironment(Map.of("_JAVA_OPTIONS", "-Xmx160m"));
-    }
-    try (var cluster = new BrCluster(servers, APIVersion.V1)) {
+    try (var servers =
+            RealCluster.withStores(3).stableLeaders().inProcess(RealCluster::pds).build();
+        var br = startWithSmallHeaps(servers)) {
       var rule = BrClient.rule(TABLE, Table.prefix(200));
-      cluster.br.restoreTables(BrStorage.local(directory), meta, List.of(rule));
-      cluster.br.verify(meta, rule);
+      br.restoreTables(BrStorage.local(directory), meta, List.of(rule));
+      br.verify(meta, rule);
       for (var store : servers.stores()) {
         assertThat(store.process().isAlive()).isTrue();
         assertThat(store.process().output()).doesNotContain("OutOfMemoryError");
       }
     }
+  }
+
+  private static BrClient startWithSmallHeaps(RealCluster servers) {
+    servers.stores().forEach(store -> store.process().useJvmOptions(List.of("-Xmx160m")));
+    servers.start();
+    return new BrClient(servers.pdAddresses(), Tls.NONE, APIVersion.V1, RealCluster.DEADLINE);
   }
 
   /// Cairn cuts its files at a smaller size, so RocksDB writes these.
@@ -88,7 +91,7 @@ final class BrLargeFileIT {
 
   private static byte[] fileKey(ByteString key, long ts) {
     var inverted = ByteString.fromHex("%016x".formatted(~ts));
-    return copyFromUtf8("z").concat(BrCluster.encoded(key)).concat(inverted).toByteArray();
+    return copyFromUtf8("z").concat(BrFixture.encoded(key)).concat(inverted).toByteArray();
   }
 
   private File file(String columnFamily, BrChecksum checksum) throws IOException {

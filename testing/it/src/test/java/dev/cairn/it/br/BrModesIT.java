@@ -13,7 +13,6 @@ import dev.cairn.client.ApiVersion;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.KeyValue;
 import dev.cairn.client.Range;
-import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.RealCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -47,7 +46,7 @@ final class BrModesIT {
   @Test
   void aRateLimitSlowsTheBackupToS3AndTheRestoreFromIt() throws IOException {
     try (var s3 = S3Server.start(directory);
-        var cluster = BrCluster.start(1)) {
+        var cluster = BrFixture.start(1)) {
       table.write(cluster.client, 0, 100).writeLarge(cluster.client, 100, 2 * MIB);
       table.writeLarge(cluster.client, 101, 2 * MIB);
       var bucket =
@@ -60,7 +59,7 @@ final class BrModesIT {
               .setSecretAccessKey(S3Server.SECRET_KEY)
               .setForcePathStyle(true);
       var storage =
-          BrStorage.of(StorageBackend.newBuilder().setS3(bucket).build()).withKey(BrCluster.KEY);
+          BrStorage.of(StorageBackend.newBuilder().setS3(bucket).build()).withKey(BrFixture.KEY);
       cluster.br.setRateLimit(MIB / 2);
 
       long start = System.nanoTime();
@@ -81,11 +80,11 @@ final class BrModesIT {
   @EnumSource(names = {"V1", "V1TTL", "V2"})
   void aRawRangeIsRestoredIntoAnotherCluster(APIVersion api) throws IOException {
     var keyspace = ByteString.fromHex(api == APIVersion.V2 ? "72000001" : "");
-    UnaryOperator<ByteString> stored = api == APIVersion.V2 ? BrCluster::encoded : key -> key;
+    UnaryOperator<ByteString> stored = api == APIVersion.V2 ? BrFixture::encoded : key -> key;
     var pairs = new HashMap<String, String>();
     IntStream.range(100, 400).forEach(i -> pairs.put("k" + i, "v".repeat(i)));
     var storage = BrStorage.local(directory);
-    try (var source = BrCluster.start(1, api);
+    try (var source = BrFixture.start(1, api);
         var client = rawClient(source, api)) {
       client.raw().batchPut(pairs);
       client.raw().batchPut(Map.of("j", "before the range", "l", "after it", "k0", "deleted"));
@@ -109,22 +108,22 @@ final class BrModesIT {
                         pair.getValue().getBytes(UTF_8)))
                 .reduce(BrChecksum.EMPTY, BrChecksum::plus));
 
-    try (var target = BrCluster.start(3, api);
+    try (var target = BrFixture.start(3, api);
         var client = rawClient(target, api)) {
       // A key of the backup, which the range of a download then includes as its end.
       target.splitAtStored(stored.apply(keyspace.concat(copyFromUtf8("k300"))));
       target.br.restore(storage, meta);
       assertRawPairs(client, api, pairs);
     }
-    try (var target = BrCluster.start(1, api);
+    try (var target = BrFixture.start(1, api);
         var client = rawClient(target, api)) {
       target.cairn("restore", "full", "--storage=" + directory);
       assertRawPairs(client, api, pairs);
     }
   }
 
-  private static CairnClient rawClient(BrCluster cluster, APIVersion api) {
-    var builder = CairnClients.patient(cluster.servers.pdAddresses());
+  private static CairnClient rawClient(BrFixture cluster, APIVersion api) {
+    var builder = cluster.servers.cairnClient();
     if (api == APIVersion.V2) {
       cluster.cairn("ctl", "keyspace", "create", "one");
       builder.apiVersion(ApiVersion.V2).keyspace("one");
@@ -147,7 +146,7 @@ final class BrModesIT {
   @Test
   void aTransactionalBackupWithValuesOfSeveralMibIsRestoredIntoAnotherCluster() throws IOException {
     var storage = BrStorage.local(directory);
-    try (var source = BrCluster.start(1)) {
+    try (var source = BrFixture.start(1)) {
       table.write(source.client, 0, 600);
       for (int row = 100; row <= 400; row += 100) {
         table.writeLarge(source.client, row, 5 * MIB);
@@ -157,12 +156,12 @@ final class BrModesIT {
     }
     var meta = storage.readMeta();
     assertThat(BrChecksum.ofFiles(meta, ByteString.EMPTY)).isEqualTo(table.checksum());
-    try (var target = BrCluster.start(3)) {
+    try (var target = BrFixture.start(3)) {
       target.split(Table.recordKey(table.prefix(), 300));
       target.br.restore(storage, meta);
       table.assertStoredAs(target.client, table.prefix());
     }
-    try (var target = BrCluster.start(1)) {
+    try (var target = BrFixture.start(1)) {
       target.cairn("restore", "full", "--storage=" + directory);
       table.assertStoredAs(target.client, table.prefix());
     }
@@ -176,7 +175,7 @@ final class BrModesIT {
     var small = new Table(101);
     var smallRule = BrClient.rule(small.prefix(), Table.prefix(201));
     long ts;
-    try (var source = BrCluster.start(3)) {
+    try (var source = BrFixture.start(3)) {
       table.write(source.client, 0, 600).writeLarge(source.client, 600, 3 * MIB);
       small.write(source.client, 0, 10);
       var storage = BrStorage.local(directory.resolve("br"));
@@ -187,7 +186,7 @@ final class BrModesIT {
       ts = source.br.timestamp();
       source.cairn("log", "flush", "--timeout=" + RealCluster.DEADLINE.toSeconds() + "s");
     }
-    try (var target = BrCluster.start(1)) {
+    try (var target = BrFixture.start(1)) {
       target.cairn("restore", "point", "--full", full, "--log", log, "--to", Long.toString(ts));
       table.assertStoredAs(target.client, rule.getNewKeyPrefix());
       small.assertStoredAs(target.client, smallRule.getNewKeyPrefix());

@@ -53,7 +53,7 @@ final class ClientV1IT extends ClientContract {
   }
 
   private static CairnClientBuilder builder() {
-    return CairnClients.patient(CLUSTER.cluster().pdAddresses());
+    return CLUSTER.cluster().cairnClient();
   }
 
   @Override

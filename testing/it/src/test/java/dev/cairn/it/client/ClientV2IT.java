@@ -11,7 +11,6 @@ import dev.cairn.client.KeyValue;
 import dev.cairn.client.Range;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.routing.KeyCodec;
-import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
@@ -33,11 +32,9 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// The client on API V2, in the keyspace `shop` and its neighbors.
 @Tag("full")
 final class ClientV2IT extends ClientContract {
-  private static final List<String> VERSION_2 =
-      List.of("--set", "storage.api-version=2", "--set", "storage.enable-ttl=true");
 
   @RegisterExtension
-  static final ClusterExtension CLUSTER = new ClusterExtension(() -> new RealCluster(1, VERSION_2));
+  static final ClusterExtension CLUSTER = new ClusterExtension(RealCluster.withStores(1).apiV2());
 
   private static CairnClient shop;
 
@@ -64,7 +61,7 @@ final class ClientV2IT extends ClientContract {
   }
 
   private static CairnClientBuilder builder() {
-    return CairnClients.patient(CLUSTER.cluster().pdAddresses());
+    return CLUSTER.cluster().cairnClient();
   }
 
   private static int createKeyspace(String name, String config) {

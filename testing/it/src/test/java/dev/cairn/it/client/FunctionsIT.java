@@ -11,7 +11,6 @@ import dev.cairn.client.Functions;
 import dev.cairn.client.KeyValue;
 import dev.cairn.client.Range;
 import dev.cairn.client.ValueFilter;
-import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.RealCluster;
@@ -49,10 +48,7 @@ final class FunctionsIT {
   @BeforeAll
   static void connect() {
     CLUSTER.cluster().awaitReplicated();
-    client =
-        CairnClients.patient(CLUSTER.cluster().pdAddresses())
-            .requestTimeout(Duration.ofSeconds(3))
-            .connect();
+    client = CLUSTER.cluster().cairnClient().requestTimeout(Duration.ofSeconds(3)).connect();
     functions = client.functions();
   }
 
@@ -208,11 +204,7 @@ final class FunctionsIT {
   }
 
   private static Command cairn(String... arguments) {
-    return Command.cairn(
-        Stream.concat(
-                Stream.of(arguments),
-                Stream.of("--pd", CLUSTER.cluster().pdAddresses(), "--timeout=60"))
-            .toList());
+    return CLUSTER.cluster().caller().cairn(Duration.ofSeconds(60), arguments);
   }
 
   private static void assertRejected(Runnable call, String reason) {

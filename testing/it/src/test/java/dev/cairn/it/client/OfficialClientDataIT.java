@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.client.CairnClient;
-import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.load.OfficialTransaction;
@@ -21,8 +20,7 @@ import org.tikv.shade.com.google.protobuf.ByteString;
 final class OfficialClientDataIT {
   @RegisterExtension static final ClusterExtension CLUSTER = ClusterExtension.inProcess(3);
 
-  private final CairnClient client =
-      CairnClients.patient(CLUSTER.cluster().pdAddresses()).connect();
+  private final CairnClient client = CLUSTER.cluster().cairnClient().connect();
 
   @AfterEach
   void disconnect() {

@@ -2,9 +2,7 @@ package dev.cairn.it.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.ExternalProgram;
-import dev.cairn.it.cluster.Openssl;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.net.port.FreePorts;
 import java.io.IOException;
@@ -25,7 +23,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class SpringBootIT {
   private static final String HOST = "127.0.0.1:";
 
-  private final String pdAddress = HOST + FreePorts.next();
   private final int port = FreePorts.next();
   @TempDir private Path home;
 
@@ -42,25 +39,8 @@ final class SpringBootIT {
 
   private void assertWorks(String property) throws IOException, InterruptedException {
     var jar = BootProject.build(home, System.getProperty(property), java());
-    var openssl = new Openssl(home);
-    openssl.issue("server", "cairn");
-    openssl.issue("client", "application");
-    try (var _ = server("pd", "cacert-path", "--client-urls", "https://" + pdAddress);
-        var store =
-            server(
-                "store",
-                "ca-path",
-                "--pd",
-                pdAddress,
-                "--addr",
-                HOST + FreePorts.next(),
-                "--status-addr",
-                HOST + FreePorts.next(),
-                "--set",
-                "storage.api-version=2",
-                "--set",
-                "storage.enable-ttl=true");
-        var application = start(jar)) {
+    try (var cluster = RealCluster.withStores(1).apiV2().tls("client").inProcess().start();
+        var application = start(jar, cluster)) {
       application.awaitOutput("Started Shop");
       RealCluster.awaiting("the health is up")
           .until(() -> get("/actuator/health/cairn").contains("UP"));
@@ -68,7 +48,7 @@ final class SpringBootIT {
       assertThat(get("/add?count=-6")).contains("\"status\":500");
       assertThat(get("/add?count=-1")).isEqualTo("4");
       assertThat(get("/actuator/metrics")).contains("cairn.client");
-      store.kill();
+      cluster.stores().getFirst().process().kill();
       assertThat(get("/actuator/health/cairn")).contains("DOWN");
     }
   }
@@ -88,14 +68,7 @@ final class SpringBootIT {
     }
   }
 
-  private CairnProcess server(String name, String authoritySetting, String... arguments) {
-    var server = ClientTlsIT.server(home, name, authoritySetting, arguments);
-    server.runInProcess();
-    server.start();
-    return server;
-  }
-
-  private ExternalProgram start(Path jar) throws IOException {
+  private ExternalProgram start(Path jar, RealCluster cluster) throws IOException {
     return ExternalProgram.start(
         java().toString(),
         "-XX:TieredStopAtLevel=1",
@@ -105,12 +78,12 @@ final class SpringBootIT {
         "--server.port=" + port,
         "--management.endpoints.web.exposure.include=health,metrics",
         "--management.endpoint.health.show-details=always",
-        "--cairn.pd=" + pdAddress,
+        "--cairn.pd=" + cluster.pdAddresses(),
         "--cairn.keyspace=DEFAULT",
         "--cairn.connect-timeout=2m",
-        "--cairn.tls.ca=" + home.resolve("ca.pem").toUri(),
-        "--cairn.tls.certificate=" + home.resolve("client.pem"),
-        "--cairn.tls.key=" + home.resolve("client.key"));
+        "--cairn.tls.ca=" + cluster.home().resolve("ca.pem").toUri(),
+        "--cairn.tls.certificate=" + cluster.home().resolve("client.pem"),
+        "--cairn.tls.key=" + cluster.home().resolve("client.key"));
   }
 
   private String get(String path) throws IOException, InterruptedException {

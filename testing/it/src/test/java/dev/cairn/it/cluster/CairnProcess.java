@@ -1,5 +1,6 @@
 package dev.cairn.it.cluster;
 
+import dev.cairn.pd.metadata.raft.RaftTimingConfig;
 import dev.cairn.tools.process.ChildProcess;
 import java.io.File;
 import java.io.IOException;
@@ -11,11 +12,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /// Runs one `cairn` command line on the class path of the tests, and kills it when they end.
 ///
 /// Not thread-safe.
 public final class CairnProcess extends ChildProcess {
+  /// The JVM options, unless a test has others.
+  public static final List<String> JVM_OPTIONS = List.of("-Xmx256m");
+
   private static final String MAIN_CLASS = "dev.cairn.cli.Main";
   private static final List<String> TEST_LIBRARIES =
       List.of(
@@ -28,18 +33,20 @@ public final class CairnProcess extends ChildProcess {
           "/milo-sdk-server/");
 
   private final List<String> arguments;
-  private final List<String> jvmOptions;
   private final Map<String, String> environment = new HashMap<>();
+  private List<String> jvmOptions;
   private String classPath = classPath();
   private List<String> launcher = List.of();
-  private boolean isInProcess;
+
+  /// Null unless the server runs in this JVM.
+  private @Nullable RaftTimingConfig inProcessPdTiming;
 
   /// Creates the process without starting it.
   ///
   /// @param name used in failure messages
   /// @param arguments the arguments after `cairn`
   public CairnProcess(String name, Path log, List<String> arguments) {
-    this(name, log, List.of("-Xmx256m"), arguments);
+    this(name, log, JVM_OPTIONS, arguments);
   }
 
   /// Creates the process with custom JVM options.
@@ -49,9 +56,9 @@ public final class CairnProcess extends ChildProcess {
     this.arguments = List.copyOf(arguments);
   }
 
-  /// An unstarted copy with different JVM options.
-  CairnProcess withJvm(List<String> options) {
-    return new CairnProcess(name(), log(), options, arguments);
+  /// Replaces the JVM options from the next start on.
+  public void useJvmOptions(List<String> options) {
+    jvmOptions = List.copyOf(options);
   }
 
   /// Runs another build of Cairn from the next start on.
@@ -73,7 +80,16 @@ public final class CairnProcess extends ChildProcess {
   /// Runs this server as an [InProcessServer] from the next start on. Its JVM options, environment
   /// and class path then have no effect.
   public void runInProcess() {
-    isInProcess = true;
+    runInProcess(RaftTimingConfig.DEFAULT);
+  }
+
+  void runInProcess(RaftTimingConfig pdTiming) {
+    inProcessPdTiming = pdTiming;
+  }
+
+  /// Waits for the start of a server in this JVM, and returns its `PdServer` or `StoreServer`.
+  public <T extends AutoCloseable> T server(Class<T> type) {
+    return type.cast(((InProcessServer) running()).awaitStart());
   }
 
   /// Runs this build again from the next start on.
@@ -83,8 +99,8 @@ public final class CairnProcess extends ChildProcess {
 
   @Override
   protected Process launch() throws IOException {
-    if (isInProcess) {
-      return InProcessServer.start(log(), cairnArguments());
+    if (inProcessPdTiming != null) {
+      return InProcessServer.start(log(), cairnArguments(), inProcessPdTiming);
     }
     var builder = new ProcessBuilder(commandLine());
     // Same settings as the launcher.

@@ -16,27 +16,32 @@ public final class ClusterExtension
         AfterAllCallback,
         TestExecutionExceptionHandler,
         LifecycleMethodExecutionExceptionHandler {
-  private final Supplier<RealCluster> factory;
+  private final Supplier<ClusterOptions> options;
   private @Nullable RealCluster cluster;
+
+  /// A cluster with these options.
+  public ClusterExtension(ClusterOptions options) {
+    this(() -> options);
+  }
+
+  /// A cluster with options that can be made only when the class runs.
+  public ClusterExtension(Supplier<ClusterOptions> options) {
+    this.options = options;
+  }
 
   /// A cluster with this many stores, all of whose servers are processes.
   public ClusterExtension(int stores) {
-    this(() -> new RealCluster(stores));
-  }
-
-  /// A cluster created by the supplier.
-  public ClusterExtension(Supplier<RealCluster> factory) {
-    this.factory = factory;
+    this(RealCluster.withStores(stores));
   }
 
   /// A cluster with this many stores, all of whose servers run in this JVM.
   public static ClusterExtension inProcess(int stores) {
-    return new ClusterExtension(() -> new RealCluster(stores).inProcess());
+    return new ClusterExtension(RealCluster.withStores(stores).inProcess());
   }
 
   /// A cluster with this many store processes, and PD in this JVM.
   public static ClusterExtension withStoreProcesses(int stores) {
-    return new ClusterExtension(() -> new RealCluster(stores).inProcess(RealCluster::pds));
+    return new ClusterExtension(RealCluster.withStores(stores).inProcess(RealCluster::pds));
   }
 
   /// The running cluster.
@@ -45,16 +50,8 @@ public final class ClusterExtension
   }
 
   @Override
-  public void beforeAll(ExtensionContext context) throws Exception {
-    cluster = factory.get();
-    try {
-      cluster.start();
-    } catch (Throwable failure) {
-      failure.addSuppressed(state(cluster));
-      cluster.close();
-      cluster = null;
-      throw failure;
-    }
+  public void beforeAll(ExtensionContext context) {
+    cluster = options.get().start();
   }
 
   @Override
@@ -91,14 +88,8 @@ public final class ClusterExtension
   private Throwable withState(Throwable failure) {
 
     if (cluster != null) {
-      failure.addSuppressed(state(cluster));
+      cluster.addStateTo(failure);
     }
     return failure;
-  }
-
-  private static AssertionError state(RealCluster cluster) {
-    var state = new AssertionError("the state at this failure:\n" + cluster.describe());
-    state.setStackTrace(new StackTraceElement[0]);
-    return state;
   }
 }

@@ -1,7 +1,7 @@
 package dev.cairn.it.cluster;
 
-import java.util.ArrayList;
-import java.util.List;
+import com.google.common.collect.ObjectArrays;
+import java.time.Duration;
 import java.util.stream.Stream;
 
 /// Runs `cairn ctl` on a cluster, in this JVM.
@@ -13,10 +13,7 @@ public final class Ctl {
 
   /// Runs `cairn ctl` with these arguments.
   public static Command run(RealCluster cluster, String... arguments) {
-    var line = new ArrayList<>(List.of("ctl"));
-    line.addAll(List.of(arguments));
-    line.addAll(List.of("--pd", cluster.pdAddresses(), "--timeout", "60"));
-    return Command.cairn(line);
+    return cluster.caller().cairn(Duration.ofSeconds(60), ObjectArrays.concat("ctl", arguments));
   }
 
   /// Runs `cairn ctl region --check`, with extra arguments.

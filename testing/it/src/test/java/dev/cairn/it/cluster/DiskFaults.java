@@ -1,8 +1,6 @@
 package dev.cairn.it.cluster;
 
-import dev.cairn.store.health.DiskThresholds;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -10,20 +8,8 @@ import java.util.Map;
 public final class DiskFaults {
   private DiskFaults() {}
 
-  /// A cluster whose stores' disks can be made to fail, not started yet.
-  public static RealCluster cluster(int stores, List<String> storeArguments) {
-    // The production thresholds, which other tests raise.
-    var disk = DiskThresholds.DEFAULT;
-    var arguments = new ArrayList<>(storeArguments);
-    arguments.addAll(List.of("--set", "disk.slow-threshold=" + disk.slow().toMillis() + "ms"));
-    arguments.addAll(List.of("--set", "disk.hang-threshold=" + disk.hang().toMillis() + "ms"));
-    var cluster = new RealCluster(stores, arguments);
-    install(cluster.home(), cluster.stores());
-    return cluster;
-  }
-
   /// Compiles the library into `home`, and preloads it into the stores from their next start on.
-  public static void install(Path home, List<Member> stores) {
+  static void install(Path home, List<Member> stores) {
     String library = home.resolve("stall.so").toString();
     var source = "../../deploy/drill/stall.c";
     Command.run(List.of("cc", "-shared", "-fPIC", "-O2", "-o", library, source, "-ldl"), "")

@@ -1,6 +1,7 @@
 package dev.cairn.it.cluster;
 
 import dev.cairn.net.port.FreePorts;
+import dev.cairn.net.tls.TlsConfig;
 import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
@@ -8,7 +9,7 @@ import io.grpc.health.v1.HealthGrpc;
 
 /// Runs the installed etcd as an empty single-node cluster, the reference for PD's etcd API.
 public final class Etcd implements AutoCloseable {
-  private final ChannelCache channels = new ChannelCache();
+  private final ChannelCache channels = new ChannelCache(TlsConfig.NONE);
   private final String address = "127.0.0.1:" + FreePorts.next();
   private final ExternalProgram program;
 

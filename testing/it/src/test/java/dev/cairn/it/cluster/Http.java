@@ -20,7 +20,7 @@ public final class Http implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /// A wait checks its deadline only between polls, so each request needs its own.
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final HttpClient client;
   private final Duration timeout;

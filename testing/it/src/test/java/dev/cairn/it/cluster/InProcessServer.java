@@ -6,6 +6,7 @@ import dev.cairn.cli.log.LogLevelRoute;
 import dev.cairn.cli.server.ServerCommandLines;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.pd.PdServer;
+import dev.cairn.pd.metadata.raft.RaftTimingConfig;
 import dev.cairn.server.StoreServer;
 import dev.cairn.server.memory.MemoryPlan;
 import java.io.InputStream;
@@ -35,19 +36,22 @@ final class InProcessServer extends Process {
 
   private final CompletableFuture<Stop> stop = new CompletableFuture<>();
   private final CountDownLatch exited = new CountDownLatch(1);
+  private final CompletableFuture<AutoCloseable> started = new CompletableFuture<>();
+  private final RaftTimingConfig pdTiming;
   private final Thread thread;
   private volatile int exitCode = 1;
   private boolean isStarting = true;
   private boolean isStoppingGracefully;
 
-  private InProcessServer(Path log, List<String> arguments) {
+  private InProcessServer(Path log, List<String> arguments, RaftTimingConfig pdTiming) {
+    this.pdTiming = pdTiming;
     thread = Thread.ofPlatform().name("main").daemon().unstarted(() -> run(log, arguments));
   }
 
   /// Starts the server in the background. `arguments` are those after `cairn`.
-  static Process start(Path log, List<String> arguments) {
+  static Process start(Path log, List<String> arguments, RaftTimingConfig pdTiming) {
     ServerLog.install();
-    var server = new InProcessServer(log, arguments);
+    var server = new InProcessServer(log, arguments, pdTiming);
     server.thread.start();
     return server;
   }
@@ -65,6 +69,7 @@ final class InProcessServer extends Process {
         exitCode = 0;
       } catch (RuntimeException | AssertionError failure) {
         log.append(Throwables.getStackTraceAsString(failure));
+        started.completeExceptionally(failure);
       }
     } finally {
       exited.countDown();
@@ -76,7 +81,7 @@ final class InProcessServer extends Process {
     try (var loops = EventLoops.open("grpc", config.server().grpcConcurrency());
         var store = StoreServer.start(SystemEnv.create(), loops, MEMORY, config)) {
       var _ = store.fatal().thenAccept(stop::completeExceptionally);
-      if (awaitStop() == Stop.FORCED) {
+      if (awaitStop(store) == Stop.FORCED) {
         store.abort();
       }
     }
@@ -85,19 +90,28 @@ final class InProcessServer extends Process {
   private void runPd(List<String> flags) {
     try (var pd =
         PdServer.start(
-            SystemEnv.create(), ServerCommandLines.pd(flags), List.of(LogLevelRoute.of(false)))) {
+            SystemEnv.create(),
+            ServerCommandLines.pd(flags),
+            List.of(LogLevelRoute.of(false)),
+            pdTiming)) {
       var _ = pd.failure().whenComplete((_, cause) -> stop.completeExceptionally(cause));
-      awaitStop();
+      awaitStop(pd);
     }
   }
 
+  /// Throws if the start fails.
+  AutoCloseable awaitStart() {
+    return started.orTimeout(RealCluster.DEADLINE.toSeconds(), TimeUnit.SECONDS).join();
+  }
+
   /// Throws if the server fails first.
-  private Stop awaitStop() {
+  private Stop awaitStop(AutoCloseable server) {
     synchronized (this) {
       isStarting = false;
       // An interrupt that came too late for the start must not disturb the shutdown.
       var _ = Thread.interrupted();
     }
+    started.complete(server);
     return stop.join();
   }
 

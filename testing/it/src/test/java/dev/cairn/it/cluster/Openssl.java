@@ -26,9 +26,14 @@ public record Openssl(Path dir) {
             + " -keyout ca.key -out ca.pem");
   }
 
-  private static void write(Path file, String text) {
+  /// Writes a file in the CA's directory.
+  public Path write(String name, String text) {
+    return write(dir.resolve(name), text);
+  }
+
+  private static Path write(Path file, String text) {
     try {
-      Files.writeString(file, text);
+      return Files.writeString(file, text);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -41,13 +46,27 @@ public record Openssl(Path dir) {
 
   /// Makes later certificates valid for these names, such as `IP:10.0.0.1`, instead of localhost.
   public void useAlternativeNames(List<String> names) {
-    write(dir.resolve("extensions"), "subjectAltName=" + String.join(",", names) + "\n");
+    write("extensions", "subjectAltName=" + String.join(",", names) + "\n");
+  }
+
+  /// The files of the CA and of the certificate `name`; none of the latter if that is empty.
+  public TlsConfig files(String name) {
+    return name.isEmpty()
+        ? new TlsConfig(file("ca.pem"), "", "", List.of())
+        : new TlsConfig(file("ca.pem"), file(name + ".pem"), file(name + ".key"), List.of());
   }
 
   /// Trusts the CA and presents the certificate `name`.
   public SSLContext sslContext(String name) {
-    var files = new TlsConfig(file("ca.pem"), file(name + ".pem"), file(name + ".key"), List.of());
-    return Tls.once(files).forHttp();
+    return Tls.once(files(name)).forHttp();
+  }
+
+  /// The flags with which the command `pd` or `store` presents the certificate `name`.
+  public List<String> serverFlags(String command, String name) {
+    return List.of(
+        "--set=security." + (command.equals("pd") ? "cacert-path=" : "ca-path=") + file("ca.pem"),
+        "--set=security.cert-path=" + file(name + ".pem"),
+        "--set=security.key-path=" + file(name + ".key"));
   }
 
   /// Issues the certificate `name` with this common name, replacing any existing files.

@@ -3,6 +3,7 @@ package dev.cairn.it.cluster;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -52,7 +53,7 @@ public final class PdView {
                 .getMembers(GetMembersRequest.getDefaultInstance());
         if (response.getLeader().getClientUrlsCount() > 0) {
           lastResponder = address;
-          return response.getLeader().getClientUrls(0).substring("http://".length());
+          return URI.create(response.getLeader().getClientUrls(0)).getAuthority();
         }
       } catch (StatusRuntimeException e) {
         last = e;

@@ -3,28 +3,23 @@ package dev.cairn.it.cluster;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.client.CairnClientBuilder;
 import dev.cairn.net.port.FreePorts;
 import dev.cairn.net.proxy.PartitionProxy;
+import dev.cairn.net.tls.TlsConfig;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import kvproto.metapb.Peer;
 import kvproto.metapb.PeerRole;
 import kvproto.pdpb.GetMembersRequest;
@@ -32,13 +27,14 @@ import kvproto.pdpb.PDGrpc;
 import kvproto.pdpb.Region;
 import kvproto.pdpb.SplitAndScatterRegionsRequest;
 import org.awaitility.core.ConditionFactory;
+import org.jspecify.annotations.Nullable;
 
-/// A cluster of PDs and stores on free ports, with data directories under one temporary directory.
-/// Test classes get one from [ClusterExtension].
+/// The PDs and stores of an integration test. [#withStores] begins its description, and a
+/// [ClusterExtension] runs it for a test class.
 ///
-/// Each server is a process, unless [#inProcess] moves it into this JVM, where a start costs a
-/// fraction of the processor time. A test needs processes for signals, exit codes and limits, and
-/// to show that data survives a crash.
+/// Each server is a process, unless [ClusterOptions#inProcess] moves it into this JVM, where a
+/// start costs a fraction of the processor time. A test needs processes for signals, exit codes and
+/// limits, and to show that data survives a crash.
 ///
 /// Not thread-safe, except for client sessions and PD queries.
 public final class RealCluster implements AutoCloseable {
@@ -47,145 +43,84 @@ public final class RealCluster implements AutoCloseable {
   public static final Duration DEADLINE =
       Duration.ofSeconds(Long.getLong("it.deadline", 300).longValue());
 
-  /// Store arguments for a test in which a pause of a few seconds must not move a Region's leader.
-  public static final List<String> STABLE_LEADERS =
-      List.of("--set", "raftstore.raft-election-timeout-ticks=20");
+  /// With TLS, the certificate of the servers and of this class's own requests.
+  public static final String MEMBER = "member";
 
   private static final Duration POLL_INTERVAL_STEP = Duration.ofMillis(50);
-  private static final int REPLICAS = 3;
   private static final int LOG_LINES = 60;
   private static final long SECONDS_PER_CALL = 5;
 
-  private final ChannelCache channels = new ChannelCache();
+  private final List<Member> pds = new CopyOnWriteArrayList<>();
   private final List<Member> stores = new ArrayList<>();
-  private final Map<Member, PartitionProxy> proxies = new HashMap<>();
-  private final Map<Member, PartitionProxy> egressProxies = new HashMap<>();
-  private final Path home;
-  private final List<Member> pds;
+  private final ClusterOptions options;
+  private final Placement placement;
+  private final Caller caller;
+  private final ChannelCache channels;
   private final PdView pdView;
+  private final ServerFactory servers;
 
-  /// A cluster with this many stores, not started yet.
-  public RealCluster(int storeCount) {
-    this(storeCount, List.of());
+  /// Begins the description of a cluster.
+  public static ClusterOptions withStores(int count) {
+    return new ClusterOptions(count);
   }
 
-  /// A cluster with extra arguments for each store.
-  public RealCluster(int storeCount, List<String> storeArguments) {
-    this(storeCount, storeArguments, List.of());
+  /// A cluster without servers, for a test that must [#add] those of its own command lines.
+  public RealCluster(Placement placement, TlsConfig files) {
+    this(withStores(0), placement, null, files);
   }
 
-  /// A cluster with extra arguments for each store and for PD.
-  public RealCluster(int storeCount, List<String> storeArguments, List<String> pdArguments) {
-    this(pdArguments);
-    for (int i = 1; i <= storeCount; i++) {
-      stores.add(Member.store(home, "store-" + i, pd().address(), storeArguments));
-    }
+  private RealCluster(
+      ClusterOptions options, Placement placement, @Nullable Openssl authority, TlsConfig files) {
+    this.options = options;
+    this.placement = placement;
+    Supplier<List<String>> addresses = () -> pds.stream().map(Member::address).toList();
+    caller = new Caller(files, addresses, placement.httpTimeout());
+    channels = new ChannelCache(files);
+    pdView = new PdView(channels, addresses);
+    servers = new ServerFactory(options, placement, authority, caller, channels);
   }
 
-  /// A cluster in which each store is reachable only through its own proxy, not started yet.
-  public static RealCluster behindProxies(int storeCount) {
-    var cluster = new RealCluster(List.of());
-    for (int i = 1; i <= storeCount; i++) {
-      var target = "127.0.0.1:" + FreePorts.next();
-      var proxy = PartitionProxy.inFrontOf(FreePorts.next(), () -> Optional.of(target));
-      var name = "store-" + i;
-      var store = Member.storeBehind(proxy, target, cluster.home, name, cluster.pd().address());
-      cluster.stores.add(store);
-      cluster.proxies.put(store, proxy);
-    }
-    return cluster;
-  }
-
-  /// A cluster with one store in each of these zones, not started yet.
-  public static RealCluster inZones(List<String> zones, List<String> storeArguments) {
-    var cluster = new RealCluster(List.of());
-    for (String zone : zones) {
-      var arguments = new ArrayList<>(storeArguments);
-      arguments.addAll(List.of("--labels", "zone=" + zone));
-      cluster.stores.add(
-          Member.store(
-              cluster.home,
-              "store-" + (cluster.stores.size() + 1),
-              cluster.pd().address(),
-              arguments));
-    }
-    return cluster;
-  }
-
-  /// A cluster with several PDs, not started yet.
-  public static RealCluster withPds(int pdCount, int storeCount) {
-    return withPds(pdCount, Collections.nCopies(storeCount, List.of()));
-  }
-
-  /// A cluster with several PDs and one store for each list of extra arguments, not started yet.
-  public static RealCluster withPds(int pdCount, List<List<String>> storeArguments) {
-    var cluster = new RealCluster(home -> Member.pds(home, pdCount));
-    for (var arguments : storeArguments) {
-      var name = "store-" + (cluster.stores.size() + 1);
-      cluster.stores.add(Member.store(cluster.home, name, cluster.pdAddresses(), arguments));
-    }
-    return cluster;
-  }
-
-  /// Like [#withPds], but supports [#isolate].
-  public static RealCluster partitionable(int pdCount, int storeCount) {
-    var cluster = new RealCluster(home -> Member.pds(home, pdCount));
-    cluster.pds.replaceAll(cluster::withEgressProxy);
-    for (int i = 1; i <= storeCount; i++) {
+  static RealCluster create(ClusterOptions options, Placement placement) {
+    var authority = options.certificates.isEmpty() ? null : placement.newAuthority();
+    options.certificates.forEach(name -> authority.issue(name, name));
+    var files = authority == null ? TlsConfig.NONE : authority.files(MEMBER);
+    var cluster = new RealCluster(options, placement, authority, files);
+    cluster.servers.firstPds().forEach(cluster::add);
+    for (int i = 1; i <= options.stores; i++) {
       cluster.addStore("store-" + i);
     }
     return cluster;
   }
 
-  private Member withEgressProxy(Member member) {
-    var egressProxy = new PartitionProxy();
-    var options = new ArrayList<>(egressProxy.jvmOptions());
-    options.add("-Xmx256m");
-    var proxied = member.withJvm(options);
-    egressProxies.put(proxied, egressProxy);
-    return proxied;
+  /// `127.0.0.1` with a free port.
+  public static String freeAddress() {
+    return "127.0.0.1:" + FreePorts.next();
   }
 
-  private RealCluster(List<String> pdArguments) {
-    this(home -> List.of(Member.pd(home, "pd", pdArguments)));
-  }
-
-  private RealCluster(Function<Path, List<Member>> pdFactory) {
-    try {
-      home = Files.createTempDirectory("cairn-it-");
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-    pds = new CopyOnWriteArrayList<>(pdFactory.apply(home));
-    pdView = new PdView(channels, () -> pds.stream().map(Member::address).toList());
-  }
-
-  /// Runs all servers in this JVM.
-  public RealCluster inProcess() {
-    return inProcess(RealCluster::members);
-  }
-
-  /// Runs some servers in this JVM, such as [#pds] or [#stores].
-  public RealCluster inProcess(Function<RealCluster, List<Member>> servers) {
-    servers.apply(this).forEach(member -> member.process().runInProcess());
-    return this;
-  }
-
-  /// Starts all processes that are not alive, and waits until they serve and everything is
+  /// Starts all servers that are not alive, and waits until they serve and everything is
   /// replicated.
   public void start() {
-    var started = members().stream().filter(member -> !member.process().isAlive()).toList();
-    started.forEach(member -> member.process().start());
+    var started = members().stream().filter(member -> !isAlive(member)).toList();
+    started.stream().filter(Member::isPd).forEach(pd -> pd.process().start());
+    // A released store exits if it finds no PD in time, and six JVMs start slowly on a small
+    // machine.
+    if (!options.releaseClassPath.isEmpty()) {
+      LoadThrottle.during(() -> pds.forEach(this::awaitPd));
+    }
+    started.stream().filter(stores::contains).forEach(store -> store.process().start());
     LoadThrottle.during(() -> awaitStarted(started));
   }
 
   private void awaitStarted(List<Member> started) {
-    awaitReplicated();
+    if (!stores.isEmpty()) {
+      awaitReplicated();
+    }
     // PD's persisted Region metadata does not show whether a process is still starting.
     for (var member : started) {
-      if (pds.contains(member)) {
+      if (member.isPd()) {
         awaitPd(member);
-      } else {
+      }
+      if (!member.isPd() || stores.isEmpty()) {
         awaitServing(member, DEADLINE);
       }
     }
@@ -193,6 +128,7 @@ public final class RealCluster implements AutoCloseable {
 
   private void awaitPd(Member pd) {
     awaiting(pd.name() + " knows the PD leader")
+        .failFast(pd.name() + " is dead", () -> !isAlive(pd))
         .until(() -> {
           channels.retryNow();
           return PDGrpc.newBlockingStub(channels.to(pd.address()))
@@ -204,7 +140,7 @@ public final class RealCluster implements AutoCloseable {
 
   /// The parent directory of the data directories and logs.
   public Path home() {
-    return home;
+    return placement.home();
   }
 
   /// PD, or the first of several.
@@ -220,12 +156,25 @@ public final class RealCluster implements AutoCloseable {
   /// The PD leader, according to the first member that knows one.
   public Member pdLeader() {
     var address = pdView.leader();
-    return pds.stream().filter(pd -> pd.address().equals(address)).findFirst().orElseThrow();
+    return pds.stream()
+        .filter(pd -> pd.advertisedAddress().equals(address))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /// Like [#pdLeader], but waits while there is none.
+  public Member awaitPdLeader() {
+    return retrying("a PD leader", this::pdLeader);
+  }
+
+  /// A PD that joins the others when it starts. The caller closes it.
+  public Member newPd(String name) {
+    return servers.joiningPd(name, pds);
   }
 
   /// Starts one more PD in this JVM, which joins the others.
   public Member joinPd(String name) {
-    var pd = Member.joining(home, name, pdAddresses());
+    var pd = newPd(name);
     pd.process().runInProcess();
     pd.process().start();
     pds.add(pd);
@@ -241,7 +190,7 @@ public final class RealCluster implements AutoCloseable {
 
   /// The comma-separated client addresses of all PDs.
   public String pdAddresses() {
-    return String.join(",", pds.stream().map(Member::address).toList());
+    return caller.pdAddresses();
   }
 
   /// The stores, in the order of their names.
@@ -249,11 +198,21 @@ public final class RealCluster implements AutoCloseable {
     return List.copyOf(stores);
   }
 
-  /// Adds an empty store to a [#partitionable] cluster, without starting it.
+  /// A store that has only these extra flags, and that no wait expects. The caller closes it.
+  public Member newStore(String name, String... flags) {
+    return servers.store(name, pds, List.of(flags));
+  }
+
+  /// Adds an empty store like the others, without starting it.
   public Member addStore(String name) {
-    var store = withEgressProxy(Member.store(home, name, pdAddresses(), List.of()));
-    stores.add(store);
-    return store;
+    var flags = options.storeFlags.stream().flatMap(byName -> byName.apply(name).stream());
+    return add(servers.store(name, pds, flags.toList()));
+  }
+
+  /// Adds a server, without starting it.
+  public Member add(Member member) {
+    (member.isPd() ? pds : stores).add(member);
+    return member;
   }
 
   /// Drops a stopped store, so that waits no longer expect it.
@@ -264,23 +223,20 @@ public final class RealCluster implements AutoCloseable {
   }
 
   /// Stalls all traffic between this process and the others until [#rejoin]. Requires a
-  /// [#partitionable] cluster.
+  /// [ClusterOptions#partitionable] cluster.
   public void isolate(Member member) {
-    var own = Objects.requireNonNull(egressProxies.get(member), "requires a partitionable cluster");
-    var addresses = List.of(member.address(), member.peerAddress());
-    for (var proxy : egressProxies.values()) {
-      proxy.block(target -> proxy.equals(own) != addresses.contains(target));
-    }
+    ((LoopbackPlacement) placement).isolate(member);
   }
 
   /// Ends the partition.
   public void rejoin() {
-    egressProxies.values().forEach(PartitionProxy::unblock);
+    ((LoopbackPlacement) placement).rejoin();
   }
 
-  /// The proxy in front of a store.
+  /// The proxy in front of a store. Requires [ClusterOptions#behindProxies].
   public PartitionProxy proxy(Member store) {
-    return Objects.requireNonNull(proxies.get(store), "requires a cluster from behindProxies");
+    return ((LoopbackPlacement) placement)
+        .proxy(store, LoopbackPlacement.Proxies.IN_FRONT_OF_STORES);
   }
 
   /// PD and the stores.
@@ -305,7 +261,32 @@ public final class RealCluster implements AutoCloseable {
     return channels;
   }
 
-  /// A new official client, which the caller must close.
+  /// The CA of a cluster with TLS.
+  public Openssl authority() {
+    return Objects.requireNonNull(servers.authority(), "requires a cluster with TLS");
+  }
+
+  /// The caller without a certificate, or with TLS that of [#MEMBER].
+  public Caller caller() {
+    return caller;
+  }
+
+  /// The caller with this certificate of the [#authority].
+  public Caller as(String certificate) {
+    return new Caller(authority().files(certificate), caller.pds(), caller.httpTimeout());
+  }
+
+  /// Short for [Caller#cairn(String...)].
+  public Command cairn(String... arguments) {
+    return caller.cairn(arguments);
+  }
+
+  /// Short for [Caller#client].
+  public CairnClientBuilder cairnClient() {
+    return caller.client();
+  }
+
+  /// A new official client without TLS, which the caller must close.
   public OfficialClient client() {
     // The client gives up at once while PD has no leader.
     return awaiting("a session of the official client")
@@ -328,10 +309,10 @@ public final class RealCluster implements AutoCloseable {
     return awaiting(what).until(query, _ -> true);
   }
 
-  /// Waits until all stores are up and every Region has a leader and three up-to-date voters, or
-  /// one per store if there are fewer stores.
+  /// Waits until all stores are up and every Region has a leader and all its voters up to date,
+  /// which is one per store if there are fewer stores than replicas.
   public void awaitReplicated() {
-    int wanted = Math.min(REPLICAS, stores.size());
+    int wanted = Math.min(options.replicas, stores.size());
     awaiting(wanted + " replicas and a leader for every Region")
         .failFast("a process is dead", () -> !members().stream().allMatch(this::isAlive))
         .until(() -> {
@@ -364,6 +345,18 @@ public final class RealCluster implements AutoCloseable {
     }
     // PD responds as soon as scattering has started.
     awaitSettled();
+  }
+
+  /// Waits until all servers pass the checks of a rolling restart.
+  public void awaitReady() {
+    members().forEach(this::awaitReady);
+  }
+
+  /// Waits until the server passes the checks of a rolling restart.
+  public void awaitReady(Member member) {
+    awaiting(member.name() + " is ready")
+        .failFast(member.name() + " is dead", () -> !isAlive(member))
+        .until(() -> member.get("/ready?level=full"), response -> response.status() == 200);
   }
 
   /// Waits until a started store passes its health check.
@@ -436,16 +429,26 @@ public final class RealCluster implements AutoCloseable {
     return found.getFirst();
   }
 
-  private Member storeAt(String address) {
+  /// The id of the store at this server's address that is not a tombstone.
+  public long storeId(Member store) {
+    return retrying("the stores", pdView::stores).stream()
+        .filter(known -> known.getAddress().equals(store.advertisedAddress()))
+        .findFirst()
+        .orElseThrow()
+        .getId();
+  }
+
+  /// The store that advertises this address.
+  public Member storeAt(String address) {
     return stores.stream()
-        .filter(store -> store.address().equals(address))
+        .filter(store -> store.advertisedAddress().equals(address))
         .findFirst()
         .orElseThrow(() -> new AssertionError("PD reports an unknown store at " + address));
   }
 
   /// PD's view and the tail of every log, for failure messages.
   public String describe() {
-    var text = new StringBuilder("=== the cluster in " + home + "\n");
+    var text = new StringBuilder("=== the cluster in " + home() + "\n");
     try {
       text.append(pdView.describe());
     } catch (StatusRuntimeException e) {
@@ -459,14 +462,19 @@ public final class RealCluster implements AutoCloseable {
     return text.toString();
   }
 
+  /// Adds what [#describe] returns to a failure.
+  public void addStateTo(Throwable failure) {
+    var state = new AssertionError("the state at this failure:\n" + describe());
+    state.setStackTrace(new StackTraceElement[0]);
+    failure.addSuppressed(state);
+  }
+
   /// Kills all processes and deletes all data.
   @Override
   public void close() {
     channels.close();
     members().stream().filter(this::isAlive).forEach(member -> member.process().sendKill());
     members().forEach(member -> member.process().close());
-    proxies.values().forEach(PartitionProxy::close);
-    egressProxies.values().forEach(PartitionProxy::close);
-    Member.deleteTree(home);
+    placement.close();
   }
 }

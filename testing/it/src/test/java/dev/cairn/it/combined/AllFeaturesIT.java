@@ -65,7 +65,7 @@ final class AllFeaturesIT {
     assumeTrue(ExternalProgram.isInstalled("mosquitto"), "mosquitto is not installed");
     Log.info("-Dit.seed=" + seed + ", PD: " + settings.pd());
     try (var network = Network.create();
-        var cluster = new SecuredCluster(network, settings)) {
+        var cluster = new SecuredSite(network, settings)) {
       try {
         var backups = new Backups(cluster, network.home());
         start(cluster, backups);
@@ -85,12 +85,13 @@ final class AllFeaturesIT {
     }
   }
 
-  private void start(SecuredCluster cluster, Backups backups) {
+  private void start(SecuredSite cluster, Backups backups) {
     cluster
         .servers()
         .stores()
         .forEach(store -> Log.info(store.name() + ": " + settings.store(store.name())));
     cluster.servers().start();
+    cluster.servers().awaitReady();
     for (var keyspace : Keyspace.values()) {
       cluster.cairnUntilDone("ctl", "keyspace", "create", keyspace.toString());
     }
@@ -104,8 +105,7 @@ final class AllFeaturesIT {
         Path.of("../../clients/examples/functions/pop.wat").toAbsolutePath().toString());
   }
 
-  private void runLoad(Network network, SecuredCluster cluster, Backups backups)
-      throws IOException {
+  private void runLoad(Network network, SecuredSite cluster, Backups backups) throws IOException {
     try (var shared = connect(cluster, Keyspace.SHARED);
         var tenant = connect(cluster, Keyspace.TENANT);
         var ofFollowed = connect(cluster, Keyspace.FOLLOWED);
@@ -164,7 +164,7 @@ final class AllFeaturesIT {
   }
 
   private void runFaults(
-      SecuredCluster cluster,
+      SecuredSite cluster,
       Backups backups,
       Nemesis nemesis,
       Map<Keyspace, CairnClient> clients,
@@ -201,7 +201,7 @@ final class AllFeaturesIT {
   }
 
   /// No server restarts any more, so only time can cause the new keys.
-  private static void awaitKeyRotation(SecuredCluster cluster, Nemesis nemesis) {
+  private static void awaitKeyRotation(SecuredSite cluster, Nemesis nemesis) {
     var before = new HashMap<Member, List<String>>();
     for (var server : cluster.servers().members()) {
       before.put(
@@ -223,11 +223,11 @@ final class AllFeaturesIT {
     restorePoints.add(point);
   }
 
-  private static CairnClient connect(SecuredCluster cluster, Keyspace keyspace) {
+  private static CairnClient connect(SecuredSite cluster, Keyspace keyspace) {
     return cluster.client(Role.ADMIN, keyspace).timeout(RealCluster.DEADLINE).connect();
   }
 
-  private void restore(SecuredCluster cluster, Backups backups) {
+  private void restore(SecuredSite cluster, Backups backups) {
     Log.info("replacing the cluster");
     cluster.replace();
     var atEnd = restore(cluster, backups, restorePoints.getLast(), "");
@@ -251,7 +251,7 @@ final class AllFeaturesIT {
         atEnd.get(Keyspace.FOLLOWED).transactional(), restorePoints.getLast().ts());
   }
 
-  private static void abortATransaction(SecuredCluster cluster, CairnClient client) {
+  private static void abortATransaction(SecuredSite cluster, CairnClient client) {
     try (var holder = client.txn().beginPessimistic()) {
       holder.put("aborted", "1");
       cluster.cairn("ctl", "abort", Long.toString(holder.startTimestamp()));
@@ -261,7 +261,7 @@ final class AllFeaturesIT {
 
   /// Restores the backups under `prefix`, and adds the result to the histories.
   private Map<Keyspace, Data> restore(
-      SecuredCluster cluster, Backups backups, RestorePoint point, String prefix) {
+      SecuredSite cluster, Backups backups, RestorePoint point, String prefix) {
     Log.info("restoring to " + point.ts());
     backups.restore(point.ts(), prefix);
     var restored = new EnumMap<Keyspace, Data>(Keyspace.class);

@@ -6,12 +6,12 @@ import java.util.List;
 
 /// The full backup and the log backup, in directories that all hosts see.
 final class Backups {
-  private final SecuredCluster cluster;
+  private final SecuredSite cluster;
   private final String full;
   private final String log;
   private final String scheduled;
 
-  Backups(SecuredCluster cluster, Path home) {
+  Backups(SecuredSite cluster, Path home) {
     this.cluster = cluster;
     this.full = home.resolve("full-backup").toString();
     this.log = home.resolve("log-backup").toString();

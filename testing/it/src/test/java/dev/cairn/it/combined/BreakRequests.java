@@ -106,7 +106,7 @@ final class BreakRequests {
         var pair = rest.pollFirstEntry();
         request.addRecords(
             RestoreRecord.newBuilder()
-                .setKey(SecuredCluster.stored(CODEC, pair.getKey()))
+                .setKey(SecuredSite.stored(CODEC, pair.getKey()))
                 .setValue(ByteString.copyFromUtf8(Values.content(pair.getValue()))));
       } while (!rest.isEmpty() && contains(region, wire(rest.firstKey())));
       var response =

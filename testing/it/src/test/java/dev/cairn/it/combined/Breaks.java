@@ -5,6 +5,7 @@ import dev.cairn.client.Range;
 import dev.cairn.it.combined.Break.Kind;
 import dev.cairn.it.combined.Break.Timing;
 import dev.cairn.it.combined.Follower.Mode;
+import dev.cairn.it.load.Load;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -37,7 +38,7 @@ final class Breaks implements Runnable {
     FINISHED
   }
 
-  private final SecuredCluster cluster;
+  private final SecuredSite cluster;
   private final User admin;
   private final BreakHistory history;
   private final Follower watch;
@@ -59,8 +60,7 @@ final class Breaks implements Runnable {
   private volatile long startedAt;
   private boolean isPrompt;
 
-  Breaks(
-      SecuredCluster cluster, User admin, BreakHistory history, Follower watch, Follower standby) {
+  Breaks(SecuredSite cluster, User admin, BreakHistory history, Follower watch, Follower standby) {
     this.cluster = cluster;
     this.admin = admin;
     this.history = history;

@@ -24,14 +24,14 @@ final class BulkImport {
 
   private BulkImport() {}
 
-  static void run(SecuredCluster cluster, Path home) throws IOException {
+  static void run(SecuredSite cluster, Path home) throws IOException {
     var file = Files.writeString(home.resolve("bulk.jsonl"), LINES);
     cluster.cairnUntilDone("import", "--txn", "--ingest", "--keyspace", "DEFAULT", file.toString());
     assertThat(cluster.hasIngested()).isTrue();
     copyWithBr(cluster, home);
   }
 
-  private static void copyWithBr(SecuredCluster cluster, Path home) {
+  private static void copyWithBr(SecuredSite cluster, Path home) {
     var keyspace = ByteString.fromHex("78000000");
     var source = keyspace.concat(copyFromUtf8("bulk/"));
     var rule = BrClient.rule(source, keyspace.concat(copyFromUtf8("copy/")));
@@ -43,7 +43,7 @@ final class BulkImport {
     }
   }
 
-  static void deleteAndUndo(SecuredCluster cluster, long now) {
+  static void deleteAndUndo(SecuredSite cluster, long now) {
     var before = Long.toString(now);
     assertThat(cluster.cairn("txn", "delete", "--prefix", "bulk/")).contains("Keys deleted: 5,000");
     assertThat(cluster.cairn("undo", "--prefix", "bulk/", "--at", before, "--yes"))
@@ -51,7 +51,7 @@ final class BulkImport {
     assertPresent(cluster);
   }
 
-  static void assertPresent(SecuredCluster cluster) {
+  static void assertPresent(SecuredSite cluster) {
     for (var prefix : List.of("bulk/", "copy/")) {
       var export =
           cluster.cairn("export", "--txn", "--quiet", "--keyspace", "DEFAULT", "--prefix", prefix);

@@ -10,7 +10,6 @@ import dev.cairn.cli.terminal.Console;
 import dev.cairn.it.cluster.BackgroundCommand;
 import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.Command;
-import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -51,12 +50,10 @@ final class CutOverIT {
   }
 
   @BeforeAll
-  void start(@TempDir Path directory, TestReporter reporter) throws IOException {
+  void start(@TempDir Path directory, TestReporter reporter) {
     home = directory;
-    primary = new Site("east", home);
-    standby = new Site("west", home);
-    primary.awaitStores();
-    standby.awaitStores();
+    primary = new Site("east");
+    standby = new Site("west");
     primary.createKeyspace();
     // Fencing tokens would fall if a cut-over left the standby's timestamps behind.
     primary.advanceTimestamps(Duration.ofHours(1));

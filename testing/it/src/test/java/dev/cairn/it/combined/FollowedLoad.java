@@ -20,7 +20,7 @@ final class FollowedLoad implements AutoCloseable {
   private final ResumedStandby standby;
 
   /// Adds its threads to a load that has not started them yet.
-  FollowedLoad(SecuredCluster cluster, Load load, Progress progress) {
+  FollowedLoad(SecuredSite cluster, Load load, Progress progress) {
     writes = new GuardedWrites(progress);
     for (int i = 0; i < CANDIDATES; i++) {
       var user = load.user(Role.PRODUCER, Keyspace.FOLLOWED);

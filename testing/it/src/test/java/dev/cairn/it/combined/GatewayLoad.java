@@ -32,7 +32,7 @@ final class GatewayLoad implements AutoCloseable {
   private final Gateway gateway;
   private final ManagedChannel channel;
 
-  GatewayLoad(SecuredCluster cluster) {
+  GatewayLoad(SecuredSite cluster) {
     int port = FreePorts.next();
     var status = "127.0.0.1:" + FreePorts.next();
     mqtt = new MqttDevice(cluster.home());

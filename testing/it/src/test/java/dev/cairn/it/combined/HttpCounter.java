@@ -27,7 +27,7 @@ final class HttpCounter implements AutoCloseable {
   private long count;
   private boolean mayBeApplied;
 
-  HttpCounter(SecuredCluster cluster, Progress progress) {
+  HttpCounter(SecuredSite cluster, Progress progress) {
     this.server = cluster.httpServer(Load.CALL_TIMEOUT);
     this.writer = cluster.httpClient(Role.WRITER);
     this.reader = cluster.httpClient(Role.READER);

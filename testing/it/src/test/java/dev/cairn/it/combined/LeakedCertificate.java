@@ -18,11 +18,11 @@ final class LeakedCertificate implements AutoCloseable {
   static final String NAME = "leaked";
   private static final int CALL_SECONDS_MAX = 30;
 
-  private final SecuredCluster cluster;
+  private final SecuredSite cluster;
   private final Nemesis nemesis;
   private final ClusterConnection connection;
 
-  LeakedCertificate(SecuredCluster cluster, Nemesis nemesis) {
+  LeakedCertificate(SecuredSite cluster, Nemesis nemesis) {
     this.cluster = cluster;
     this.nemesis = nemesis;
     this.connection = cluster.connect(NAME);

@@ -32,7 +32,7 @@ final class Load implements AutoCloseable {
   private static final Duration RAW_PAUSE = Duration.ofMillis(100 * SLOWDOWN);
   private static final Duration PAUSE = Duration.ofMillis(300 * SLOWDOWN);
 
-  private final SecuredCluster cluster;
+  private final SecuredSite cluster;
   private final Map<Keyspace, History> histories;
   private final Progress progress;
   private final SplittableRandom random;
@@ -50,7 +50,7 @@ final class Load implements AutoCloseable {
   private record ClientKey(Role role, Keyspace keyspace) {}
 
   Load(
-      SecuredCluster cluster,
+      SecuredSite cluster,
       Map<Keyspace, History> histories,
       Progress progress,
       SplittableRandom random) {

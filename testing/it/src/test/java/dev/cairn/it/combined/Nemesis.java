@@ -9,7 +9,6 @@ import dev.cairn.it.cluster.DiskFaults;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.combined.Break.Timing;
-import dev.cairn.it.hosts.HostCluster;
 import dev.cairn.it.hosts.Network;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,29 +31,25 @@ final class Nemesis {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
   private static final List<ByteString> BUSY_KEYS =
       List.of(
-          SecuredCluster.stored(KeyCodec.raw(Keyspace.SHARED.id()), Registers.RAW + "1/0"),
-          SecuredCluster.stored(KeyCodec.txn(Keyspace.SHARED.id()), Bank.MAIN.splitKey()));
+          SecuredSite.stored(KeyCodec.raw(Keyspace.SHARED.id()), Registers.RAW + "1/0"),
+          SecuredSite.stored(KeyCodec.txn(Keyspace.SHARED.id()), Bank.MAIN.splitKey()));
 
   private static final ByteString BREAK_KEY =
-      SecuredCluster.stored(KeyCodec.txn(Keyspace.FOLLOWED.id()), Break.PREFIX);
+      SecuredSite.stored(KeyCodec.txn(Keyspace.FOLLOWED.id()), Break.PREFIX);
 
   /// A fault of a store, and one of PD's leader at the same time.
   record Round(Fault store, @Nullable Fault pd) {}
 
   private final Network network;
-  private final SecuredCluster cluster;
-  private final HostCluster servers;
+  private final SecuredSite cluster;
+  private final RealCluster servers;
   private final Load load;
   private final Progress progress;
   private final SplittableRandom random;
   private final Set<Member> killed = new HashSet<>();
 
   Nemesis(
-      Network network,
-      SecuredCluster cluster,
-      Load load,
-      Progress progress,
-      SplittableRandom random) {
+      Network network, SecuredSite cluster, Load load, Progress progress, SplittableRandom random) {
     this.network = network;
     this.cluster = cluster;
     this.servers = cluster.servers();
@@ -145,7 +140,7 @@ final class Nemesis {
   private void run(Round round, ByteString key, Runnable justBefore, Consumer<Member> meanwhile)
       throws IOException {
     var store = leader(key);
-    var pd = servers.pdLeader();
+    var pd = servers.awaitPdLeader();
     Log.info(round + " on " + store.name() + (round.pd() == null ? "" : " and " + pd.name()));
     justBefore.run();
     inject(round.store(), store);
@@ -177,20 +172,20 @@ final class Nemesis {
       repair(round.pd(), pd);
       progress.count(event("PD", round.pd()));
     }
-    servers.members().forEach(servers::awaitReady);
+    servers.awaitReady();
   }
 
   private void awaitOtherPdLeader(Member old) {
     var witness = servers.pds().stream().filter(pd -> !pd.equals(old)).findFirst().orElseThrow();
     await(
         "another PD leader than " + old.name(),
-        () -> servers.get(witness, "/pd/api/v1/leader"),
+        () -> witness.get("/pd/api/v1/leader"),
         leader -> leader.status() == 200 && !leader.body().contains('"' + old.name() + '"'));
   }
 
   private void inject(Fault fault, Member victim) throws IOException {
     assertHealthy();
-    var host = servers.host(victim);
+    var host = network.hostOf(victim);
     var others = network.hosts().stream().filter(other -> !other.equals(host)).toList();
     switch (fault) {
       case KILL -> {
@@ -202,7 +197,7 @@ final class Nemesis {
       case CANNOT_SEND -> others.forEach(other -> network.drop(host, other));
       case CANNOT_RECEIVE -> others.forEach(other -> network.drop(other, host));
       case ISOLATION -> network.isolate(host);
-      case WITHOUT_PD -> servers.pds().forEach(pd -> network.cut(host, servers.host(pd)));
+      case WITHOUT_PD -> servers.pds().forEach(pd -> network.cut(host, network.hostOf(pd)));
       case HUNG_DISK -> Files.writeString(DiskFaults.flag(victim), "all");
     }
   }

@@ -38,7 +38,7 @@ final class ResumedStandby implements Runnable, AutoCloseable {
   private static final String STATUS_ALONE = "breaks named by the status alone";
   private static final int STOPPED_STEPS = 2;
 
-  private final SecuredCluster cluster;
+  private final SecuredSite cluster;
   private final User primary;
   private final BreakHistory breaks;
   private final Follower follower;
@@ -78,7 +78,7 @@ final class ResumedStandby implements Runnable, AutoCloseable {
   /// A snapshot of the standby: the checkpoints in it, and the names of the other values.
   private record Copy(long checkpoint, long rawCheckpoint, Map<String, String> names) {}
 
-  ResumedStandby(SecuredCluster cluster, User primary, BreakHistory breaks, Follower follower) {
+  ResumedStandby(SecuredSite cluster, User primary, BreakHistory breaks, Follower follower) {
     this.cluster = cluster;
     this.primary = primary;
     this.breaks = breaks;
@@ -296,7 +296,7 @@ final class ResumedStandby implements Runnable, AutoCloseable {
   private List<String> withPrimary(String... flags) {
     var line = command(flags);
     line.addAll(List.of("--from", cluster.servers().pdAddresses()));
-    line.addAll(cluster.adminTlsFlags());
+    line.addAll(cluster.as(Role.ADMIN).tlsFlags("--"));
     return line;
   }
 

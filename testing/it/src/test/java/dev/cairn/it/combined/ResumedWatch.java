@@ -18,7 +18,7 @@ final class ResumedWatch implements Runnable {
   private static final Duration POLL = Duration.ofMillis(50);
   private static final int STOPPED_STEPS = 3;
 
-  private final SecuredCluster cluster;
+  private final SecuredSite cluster;
   private final User user;
   private final BreakHistory breaks;
   private final Follower follower;
@@ -34,7 +34,7 @@ final class ResumedWatch implements Runnable {
   private boolean hasSnapshot;
   private boolean hasResumed;
 
-  ResumedWatch(SecuredCluster cluster, User user, BreakHistory breaks, Follower follower) {
+  ResumedWatch(SecuredSite cluster, User user, BreakHistory breaks, Follower follower) {
     this.cluster = cluster;
     this.user = user;
     this.breaks = breaks;

@@ -1,6 +1,6 @@
 package dev.cairn.it.combined;
 
-import dev.cairn.it.hosts.HostClusterBuilder.Addressing;
+import dev.cairn.it.hosts.HostPlacement.Addressing;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -15,9 +15,9 @@ record Settings(long seed) {
     return pick(random(server + " address"), Addressing.IPV4, Addressing.IPV6);
   }
 
-  /// The `KEY=VALUE` pairs of every PD member.
-  List<String> pd() {
-    return List.of("schedule.split-merge-interval=" + pick(random("pd"), "1h", "1h", "20s"));
+  /// The `KEY=VALUE` pair of every PD member.
+  String pd() {
+    return "schedule.split-merge-interval=" + pick(random("pd"), "1h", "1h", "20s");
   }
 
   /// The `KEY=VALUE` pairs of one store.

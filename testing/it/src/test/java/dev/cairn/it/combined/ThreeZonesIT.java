@@ -10,16 +10,12 @@ import dev.cairn.client.Range;
 import dev.cairn.client.error.ConflictException;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.error.UndeterminedException;
-import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.policy.BreakerState;
-import dev.cairn.it.cluster.Http;
-import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.it.hosts.HostCluster;
+import dev.cairn.it.hosts.HostPlacement;
 import dev.cairn.it.hosts.NetworkExtension;
 import dev.cairn.it.hosts.Zones;
 import dev.cairn.net.placement.PdClient;
-import dev.cairn.net.tls.Tls;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
@@ -33,6 +29,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
@@ -60,16 +57,14 @@ final class ThreeZonesIT {
   private volatile boolean hasOpenedBreaker;
   private volatile boolean isStopping;
 
-  private final HostCluster cluster =
-      HostCluster.on(HOSTS.network())
-          .pdArguments(_ ->
-              List.of(
-                  "--set=replication.location-labels=zone",
-                  "--set=replication.leader-zone=z" + PREFERRED))
-          .storeArguments(name ->
-              List.of(
-                  "--labels=zone=z%1$d,host=h%1$d".formatted(zoneOf(name)),
-                  "--set=server.grpc-compression-type=gzip"))
+  @AutoClose
+  private final RealCluster cluster =
+      RealCluster.withStores(3)
+          .pds(3)
+          .on(new HostPlacement(HOSTS.network()))
+          .pdSettings("replication.location-labels=zone", "replication.leader-zone=z" + PREFERRED)
+          .storeFlags(name -> List.of("--labels=zone=z%1$d,host=h%1$d".formatted(zoneOf(name))))
+          .storeSettings("server.grpc-compression-type=gzip")
           .build();
 
   private static int zoneOf(String server) {
@@ -112,15 +107,20 @@ final class ThreeZonesIT {
     zones.link(0, 1, 2);
     zones.link(1, 2, 30);
     zones.link(0, 2, 60);
-    cluster.members().forEach(member -> zones.place(cluster.host(member), zoneOf(member.name())));
+    cluster
+        .members()
+        .forEach(member -> zones.place(HOSTS.network().hostOf(member), zoneOf(member.name())));
     cluster.start();
+    cluster.awaitReady();
     split();
-    var api = "http://" + cluster.pds().getFirst().address() + "/pd/api/v1";
+
     for (var pd : cluster.pds()) {
       RealCluster.awaiting("the label of " + pd.name())
           .untilAsserted(() ->
-              Http.post(
-                      api + "/members/name/" + pd.name() + "/labels",
+              cluster
+                  .pd()
+                  .post(
+                      "/pd/api/v1/members/name/" + pd.name() + "/labels",
                       "{\"host\": \"h" + zoneOf(pd.name()) + "\"}")
                   .assertOk());
     }
@@ -133,8 +133,7 @@ final class ThreeZonesIT {
                 Registers.splitKey(Registers.RAW), "s", Registers.splitKey(Registers.TRANSACTIONAL))
             .map(key -> ByteString.copyFrom(MemComparable.encode(key.getBytes(UTF_8))))
             .toList();
-    var addresses = cluster.pds().stream().map(Member::address).toList();
-    try (var admin = ClusterConnection.connect(addresses, RealCluster.DEADLINE, 1, Tls.NONE)) {
+    try (var admin = cluster.caller().connect(RealCluster.DEADLINE)) {
       RealCluster.awaiting("the splits")
           .until(() -> PdClient.await(admin.pd().splitRegions(keys, 8, true)) > 0);
     }
@@ -197,12 +196,13 @@ final class ThreeZonesIT {
 
   private void loseAndRestoreZone(Zones zones, TestReporter reporter) {
     var lost = List.of(cluster.pds().get(PREFERRED), cluster.stores().get(PREFERRED));
-    zones.unplug(lost.stream().map(cluster::host).toList());
+    zones.unplug(lost.stream().map(HOSTS.network()::hostOf).toList());
     lost.forEach(member -> member.process().kill());
     awaitCallsOfEveryCaller();
     reporter.publishEntry("longest pause after the loss", takeLongestPause());
-    lost.forEach(member -> zones.place(cluster.host(member), PREFERRED));
+    lost.forEach(member -> zones.place(HOSTS.network().hostOf(member), PREFERRED));
     cluster.start();
+    cluster.awaitReady();
     awaitLeadersInPreferredZone();
     awaitCallsOfEveryCaller();
     reporter.publishEntry("longest pause until after the return", takeLongestPause());
@@ -224,8 +224,11 @@ final class ThreeZonesIT {
     var address = cluster.stores().get(PREFERRED).address();
     RealCluster.awaiting("all Region leaders in their zone")
         .until(() ->
-            cluster.askPd("/stores").stream()
-                .flatMap(response -> response.path("stores").valueStream())
+            cluster.pds().stream()
+                .map(pd -> pd.get("/pd/api/v1/stores"))
+                .filter(response -> response.status() == 200)
+                .limit(1)
+                .flatMap(response -> response.json().path("stores").valueStream())
                 .filter(store -> store.at("/store/address").asText().equals(address))
                 .anyMatch(store ->
                     store.at("/status/leader_count").equals(store.at("/status/region_count"))));

@@ -5,21 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.it.cluster.BackgroundCommand;
 import dev.cairn.it.cluster.Command;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// Release 0.3 needed only the role read-write for a standby, and that role cannot set a fence.
 @Tag("full")
 final class UnfencedStandbyIT {
   @Test
-  void aWriterReplicatesAndCutsOverWithoutAFence(@TempDir Path home) throws IOException {
-    try (var site = new Site("east", home)) {
-      site.awaitStores();
+  void aWriterReplicatesAndCutsOverWithoutAFence() {
+    try (var site = new Site("east")) {
       site.createKeyspace();
       var put = new ArrayList<>(List.of("txn", "put", "k", "1", "--keyspace=DEFAULT"));
       put.addAll(site.flags("--pd", "--"));

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Command;
-import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.net.port.FreePorts;
 import java.io.IOException;
@@ -68,14 +67,9 @@ final class BadStartIT {
 
   @Test
   void aDirectoryOfAnotherClusterIsRefusedAndServesItsOwnAgain() {
-    var otherPd = Member.pd(home, "other-pd", List.of());
-    var other = Member.store(home, "other-store", otherPd.address(), List.of());
-    try (var pd = otherPd.process();
-        var store = other.process()) {
-      pd.runInProcess();
-      store.runInProcess();
-      pd.start();
-      store.start();
+    try (var otherCluster = RealCluster.withStores(1).inProcess().start()) {
+      var other = otherCluster.stores().getFirst();
+      var store = other.process();
       awaitServing(store);
       store.stop(RealCluster.DEADLINE);
       assertThat(runExpectingFailure(FAILED, store(other.dataDir(), freeAddress(), List.of())))

@@ -19,7 +19,7 @@ final class OperatorHttpIT {
     var network = NETWORK.network();
     var images = Map.of("old", Builds.firstWithTopologies(), "new", Builds.current());
     try (var api = new ApiServer(network.home().resolve("api"));
-        var cluster = new OperatedCluster(api, network, images)) {
+        var cluster = new RunningResource(api, network, images)) {
       cluster.startOperator(Builds.current());
       cluster.deploy("old", 1, Builds.SHORT_TEST_STORE_CONFIG);
       cluster.takePodEvents();
@@ -49,7 +49,7 @@ final class OperatorHttpIT {
     }
   }
 
-  private static void aWrongSettingReachesOnlyOnePod(OperatedCluster cluster) throws IOException {
+  private static void aWrongSettingReachesOnlyOnePod(RunningResource cluster) throws IOException {
     cluster.patch("{'http': {'config': 'keyspce = `a`'}}");
     cluster.await("Ready", "False", "db-http-0: failing");
     assertThat(cluster.takePodEvents()).noneMatch(event -> event.endsWith("db-http-1"));

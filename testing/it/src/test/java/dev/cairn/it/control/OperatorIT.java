@@ -1,8 +1,8 @@
 package dev.cairn.it.control;
 
-import static dev.cairn.it.control.OperatedCluster.hostName;
 import static dev.cairn.it.control.OperatedResource.claim;
 import static dev.cairn.it.control.OperatedResource.image;
+import static dev.cairn.it.control.RunningResource.hostName;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.backup.storage.S3Server;
@@ -37,13 +37,13 @@ final class OperatorIT {
             "0.3", Builds.firstWithTopologies(),
             "new", Builds.current());
     try (var api = new ApiServer(network.home().resolve("api"));
-        var cluster = new OperatedCluster(api, network, images)) {
+        var cluster = new RunningResource(api, network, images)) {
       cluster.startOperator(images.get("0.3"));
       cluster.deploy("0.2", 3, Builds.STORE_CONFIG);
       var client = network.addHost("client");
       var app = cluster.credentials("app");
       try (var pd = cluster.pdAdmin()) {
-        try (var load = StrictLoad.start(client, OperatedCluster.PD_ADDRESS, app)) {
+        try (var load = StrictLoad.start(client, RunningResource.PD_ADDRESS, app)) {
           takeOverWithAWrongImage(cluster);
           replaceAnEmptiedFoundingMember(cluster, pd);
           upgradeAfterAMistake(cluster);
@@ -52,7 +52,7 @@ final class OperatorIT {
           load.verify();
         }
         try (var load =
-            StrictLoad.startSecondWithLongTimeouts(client, OperatedCluster.PD_ADDRESS, app)) {
+            StrictLoad.startSecondWithLongTimeouts(client, RunningResource.PD_ADDRESS, app)) {
           replaceAnEmptiedStore(cluster, pd);
           replaceADeletedClaim(cluster, pd);
           moveAStoreOffADeadNode(cluster, api, pd);
@@ -67,7 +67,7 @@ final class OperatorIT {
     }
   }
 
-  private static void takeOverWithAWrongImage(OperatedCluster cluster) {
+  private static void takeOverWithAWrongImage(RunningResource cluster) {
     cluster.killOperator();
     cluster.patch("{'image': 'missing'}");
     cluster.startOperator(Builds.current());
@@ -87,7 +87,7 @@ final class OperatorIT {
     assertThat(cluster.images()).hasSize(6).containsOnly("0.3");
   }
 
-  private static void replaceAnEmptiedFoundingMember(OperatedCluster cluster, PdAdmin pd) {
+  private static void replaceAnEmptiedFoundingMember(RunningResource cluster, PdAdmin pd) {
     var old = pd.memberId("db-pd-2");
     var claim = claim(cluster.pod("db-pd-2"));
     cluster.killOperator();
@@ -101,7 +101,7 @@ final class OperatorIT {
     assertThat(pd.memberId("db-pd-2")).isNotEqualTo(old);
   }
 
-  private static void upgradeAfterAMistake(OperatedCluster cluster) {
+  private static void upgradeAfterAMistake(RunningResource cluster) {
     cluster.takePodEvents();
     cluster.patch("{'pd': {'config': 'name = `x`'}, 'image': 'new'}");
     cluster.awaitWithoutPodEvents("Blocked", "True", "cannot be set");
@@ -115,7 +115,7 @@ final class OperatorIT {
   }
 
   private static void takeZonesOnceNodesAreReadable(
-      OperatedCluster cluster, ApiServer api, PdAdmin pd) throws IOException {
+      RunningResource cluster, ApiServer api, PdAdmin pd) throws IOException {
     assertThat(pd.labels(hostName("db-store-1"))).containsKey("host").doesNotContainKey("zone");
     follow(api, cluster.await("NodesReadable", "False", ""));
     cluster.await("NodesReadable", "True", "");
@@ -128,7 +128,7 @@ final class OperatorIT {
   }
 
   /// The Pod is replaced too, so only the operator's annotation tells that the volume had data.
-  private static void replaceAnEmptiedStore(OperatedCluster cluster, PdAdmin pd) {
+  private static void replaceAnEmptiedStore(RunningResource cluster, PdAdmin pd) {
     long old = storeId(pd, "db-store-0");
     var claim = claim(cluster.pod("db-store-0"));
     cluster.kubelet.emptyVolume(cluster.pod("db-store-0"));
@@ -141,7 +141,7 @@ final class OperatorIT {
     assertThat(storeId(pd, "db-store-0")).isNotEqualTo(old);
   }
 
-  private static void replaceADeletedClaim(OperatedCluster cluster, PdAdmin pd) {
+  private static void replaceADeletedClaim(RunningResource cluster, PdAdmin pd) {
     long old = storeId(pd, "db-store-1");
     var claim = claim(cluster.pod("db-store-1"));
     cluster.takePodEvents();
@@ -153,7 +153,7 @@ final class OperatorIT {
     assertThat(storeId(pd, "db-store-1")).isNotEqualTo(old);
   }
 
-  private static void moveAStoreOffADeadNode(OperatedCluster cluster, ApiServer api, PdAdmin pd)
+  private static void moveAStoreOffADeadNode(RunningResource cluster, ApiServer api, PdAdmin pd)
       throws IOException {
     long id = storeId(pd, "db-store-2");
     var node = cluster.kubelet.powerOffNode(cluster.pod("db-store-2"));
@@ -166,7 +166,7 @@ final class OperatorIT {
   }
 
   private static void replaceAMemberWhoseVolumeWasOnADeadNode(
-      OperatedCluster cluster, ApiServer api, PdAdmin pd) throws IOException {
+      RunningResource cluster, ApiServer api, PdAdmin pd) throws IOException {
     var old = pd.memberId("db-pd-1");
     var claim = claim(cluster.pod("db-pd-1"));
     var node = cluster.kubelet.powerOffNodeWithVolume(cluster.pod("db-pd-1"));
@@ -177,7 +177,7 @@ final class OperatorIT {
     assertThat(pd.memberId("db-pd-1")).isNotEqualTo(old);
   }
 
-  private static void growAndShrinkWithADeadNode(OperatedCluster cluster, ApiServer api)
+  private static void growAndShrinkWithADeadNode(RunningResource cluster, ApiServer api)
       throws IOException {
     int removed = cluster.removedVolumes().size();
     cluster.patch("{'store': {'replicas': 5}}");
@@ -192,9 +192,9 @@ final class OperatorIT {
   }
 
   private static void recoverFromTheLossOfAllPdData(
-      OperatedCluster cluster, PdAdmin pd, Host client) throws IOException {
+      RunningResource cluster, PdAdmin pd, Host client) throws IOException {
     var admin = cluster.credentials("admin");
-    var address = OperatedCluster.PD_ADDRESS;
+    var address = RunningResource.PD_ADDRESS;
     cairn(
         client,
         admin,
@@ -237,7 +237,7 @@ final class OperatorIT {
     }
   }
 
-  private static void refuseToGiveUpAQuorum(OperatedCluster cluster) {
+  private static void refuseToGiveUpAQuorum(RunningResource cluster) {
     int removed = cluster.removedVolumes().size();
     var first = cluster.pod("db-store-0");
     var second = cluster.pod("db-store-1");
@@ -248,7 +248,7 @@ final class OperatorIT {
     assertThat(cluster.removedVolumes()).hasSize(removed);
   }
 
-  private static void scheduleBackups(OperatedCluster cluster, PdAdmin pd) throws IOException {
+  private static void scheduleBackups(RunningResource cluster, PdAdmin pd) throws IOException {
     var network = NETWORK.network();
     try (var s3 = S3Server.start(network.home(), network.testJvm().ipv4())) {
       cluster.patch("{'backup': {'storage': '" + s3.url("db") + "', 'rate-limit': 0}}");
@@ -262,14 +262,14 @@ final class OperatorIT {
     }
   }
 
-  private static void awaitRefusal(OperatedCluster cluster, String pod) {
+  private static void awaitRefusal(RunningResource cluster, String pod) {
     cluster.await(
         "the refusal to start " + pod,
         () ->
             assertThat(cluster.kubelet.lastExitCode(cluster.pod(pod))).isEqualTo(GUARD_EXIT_CODE));
   }
 
-  private static void replace(OperatedCluster cluster, String claim) {
+  private static void replace(RunningResource cluster, String claim) {
     cluster.patch("{'replace': ['" + claim + "']}");
     cluster.awaitReady();
     cluster.await("Degraded", "False", "");

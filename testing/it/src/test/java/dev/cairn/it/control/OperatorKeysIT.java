@@ -33,14 +33,14 @@ final class OperatorKeysIT {
   void replacesEveryKindOfKeyWithoutAClientError() throws Exception {
     var network = NETWORK.network();
     try (var api = new ApiServer(network.home().resolve("api"));
-        var cluster = new OperatedCluster(api, network, Map.of("new", Builds.current()))) {
+        var cluster = new RunningResource(api, network, Map.of("new", Builds.current()))) {
       cluster.startOperator(Builds.current());
       cluster.deploy("new", 1, Builds.SHORT_TEST_STORE_CONFIG);
       cluster.takePodEvents();
       var client = network.addHost("client");
       try (var load =
           StrictLoad.startWithLongTimeouts(
-              client, OperatedCluster.PD_ADDRESS, cluster.credentials("app"))) {
+              client, RunningResource.PD_ADDRESS, cluster.credentials("app"))) {
         refuseInvalidFields(cluster);
         replaceTheCaAcrossARestart(cluster);
         encrypt(cluster);
@@ -53,7 +53,7 @@ final class OperatorKeysIT {
     }
   }
 
-  private static void refuseInvalidFields(OperatedCluster cluster) {
+  private static void refuseInvalidFields(RunningResource cluster) {
     var both = "{'secret': {'name': 'a'}, 'kms': {'keyId': 'a', 'region': 'b'}}";
     for (var key : List.of("null", "{}", both, "{'secret': {'name': '../a'}}")) {
       assertThatThrownBy(() -> cluster.patch("{'encryption': {'masterKey': " + key + "}}"))
@@ -61,7 +61,7 @@ final class OperatorKeysIT {
     }
   }
 
-  private static void replaceTheCaAcrossARestart(OperatedCluster cluster) throws Exception {
+  private static void replaceTheCaAcrossARestart(RunningResource cluster) throws Exception {
     var backup = cluster.secret("db-ca");
     var old = cluster.secret("db-client-app");
     cluster.kubelet.secrets.pauseUpdates("db-store-2");
@@ -95,7 +95,7 @@ final class OperatorKeysIT {
     cluster.awaitWithoutPodEvents("Ready", "True", "");
   }
 
-  private static void encrypt(OperatedCluster cluster) throws Exception {
+  private static void encrypt(RunningResource cluster) throws Exception {
     cluster.writeSecret("first", Map.of("master.key", FIRST_KEY + "0"));
     cluster.patch("{'encryption': {'masterKey': {'secret': {'name': 'first'}}}}");
     cluster.awaitWithoutPodEvents("Blocked", "True", "the Secret first is malformed");
@@ -103,7 +103,7 @@ final class OperatorKeysIT {
     awaitRestartWith(cluster, "file:" + fingerprint(FIRST_KEY));
   }
 
-  private static void surviveAnOverwrittenSecret(OperatedCluster cluster) {
+  private static void surviveAnOverwrittenSecret(RunningResource cluster) {
     cluster.writeSecret("first", Map.of("master.key", SECOND_KEY));
     cluster.awaitWithoutPodEvents("Blocked", "True", fingerprint(FIRST_KEY));
     cluster.deleteAndAwaitSuccessor("db-store-1");
@@ -112,7 +112,7 @@ final class OperatorKeysIT {
   }
 
   /// The previous key is left only in the operator's copy.
-  private static void rotate(OperatedCluster cluster, ApiServer api) throws Exception {
+  private static void rotate(RunningResource cluster, ApiServer api) throws Exception {
     cluster.patch(
         "{'encryption': {'previousMasterKey': {'secret': {'name': '%s', 'key': '%s.key'}}}}"
             .formatted(COPIES, fingerprint(FIRST_KEY)));
@@ -128,7 +128,7 @@ final class OperatorKeysIT {
     }
   }
 
-  private static void decrypt(OperatedCluster cluster) throws Exception {
+  private static void decrypt(RunningResource cluster) throws Exception {
     cluster.patch("{'encryption': null}");
     cluster.awaitWithoutPodEvents("Blocked", "True", "to turn encryption off");
     cluster.patch(
@@ -140,7 +140,7 @@ final class OperatorKeysIT {
     assertThat(cluster.secret(COPIES)).isEmpty();
   }
 
-  private static void revokeLeakedKeys(OperatedCluster cluster, Host client, Path home)
+  private static void revokeLeakedKeys(RunningResource cluster, Host client, Path home)
       throws Exception {
     var backup = cluster.secret("db-ca");
     var server = cluster.secret("db-store-0").get("server.pem");
@@ -164,11 +164,11 @@ final class OperatorKeysIT {
     assertThat(cluster.secret("db-client-admin")).doesNotContainValue(admin);
   }
 
-  private static void revoke(OperatedCluster cluster, Host client, Path certificate)
+  private static void revoke(RunningResource cluster, Host client, Path certificate)
       throws IOException {
     var tls = cluster.credentials("admin");
     var line = new ArrayList<>(Builds.current());
-    line.addAll(List.of("cert", "revoke", "" + certificate, "--pd", OperatedCluster.PD_ADDRESS));
+    line.addAll(List.of("cert", "revoke", "" + certificate, "--pd", RunningResource.PD_ADDRESS));
     line.addAll(
         List.of(
             "--ca-path", tls.caPath(), "--cert-path", tls.certPath(), "--key-path", tls.keyPath()));
@@ -177,7 +177,7 @@ final class OperatorKeysIT {
     }
   }
 
-  private static void awaitRestartWith(OperatedCluster cluster, String keyId) throws Exception {
+  private static void awaitRestartWith(RunningResource cluster, String keyId) throws Exception {
     cluster.awaitReady();
     assertThat(cluster.takeRollingRestart()).hasSize(4);
     try (var pd = cluster.pdAdmin()) {

@@ -26,7 +26,7 @@ final class OperatorPodsIT {
   @Test
   void placesPodsAndKeepsEachMistakeToOne(@TempDir Path home) throws Exception {
     try (var api = new ApiServer(home.resolve("api"));
-        var cluster = new ScriptedCluster(api, home)) {
+        var cluster = new ScriptedResource(api, home)) {
       api.startScheduler();
       addNodesAndVolumes(api, home);
       cluster.startOperator(Builds.current());
@@ -80,7 +80,7 @@ final class OperatorPodsIT {
     api.kubectl("create", "-f", Files.writeString(home.resolve("nodes.yaml"), objects).toString());
   }
 
-  private static void spreadsOverZonesWithTheGivenSettings(ScriptedCluster cluster)
+  private static void spreadsOverZonesWithTheGivenSettings(ScriptedResource cluster)
       throws IOException {
     cluster.create(
         """
@@ -102,14 +102,14 @@ final class OperatorPodsIT {
     assertThat(resources.getRequests()).containsEntry("cpu", new Quantity("2"));
   }
 
-  private static void correctTheStorageClass(ScriptedCluster cluster) {
+  private static void correctTheStorageClass(ScriptedResource cluster) {
     cluster.await("three Pods", () -> assertThat(cluster.images()).hasSize(3));
     cluster.patch("{'pd': {'storageClassName': null}}");
     cluster.await("Ready", "False", "Unschedulable");
     cluster.client.persistentVolumeClaims().delete();
   }
 
-  private static void replacesPodsWhileTheResourceIsInvalid(ScriptedCluster cluster) {
+  private static void replacesPodsWhileTheResourceIsInvalid(ScriptedResource cluster) {
     assertThatThrownBy(() -> cluster.patch("{'backup': {'interval': '1h'}}"))
         .hasMessageContaining("spec.backup.storage");
     cluster.patch("{'image': 'v2', 'pd': {'config': 'not TOML'}}");
@@ -126,7 +126,7 @@ final class OperatorPodsIT {
   }
 
   /// The member that crashes first takes the change. Then one crashes, and one is deleted.
-  private static void keepsAWrongImageToOnePod(ScriptedCluster cluster) {
+  private static void keepsAWrongImageToOnePod(ScriptedResource cluster) {
     var config = config(cluster, "db-pd-0");
     cluster.patch("{'image': 'wrong', 'pd': {'config': 'no-such-key = 1'}}");
     crash(cluster, "db-pd-2");
@@ -146,7 +146,7 @@ final class OperatorPodsIT {
     assertThat(config(cluster, "db-pd-2")).doesNotContain("no-such-key");
   }
 
-  private static void keepsARefusedPodFromStoppingOthers(ScriptedCluster cluster, ApiServer api) {
+  private static void keepsARefusedPodFromStoppingOthers(ScriptedResource cluster, ApiServer api) {
     cluster.patch("{'serviceAccountName': 'absent'}");
     crash(cluster, "db-pd-0");
     cluster.await("Degraded", "True", "db-pd-0 has no Pod");
@@ -162,7 +162,7 @@ final class OperatorPodsIT {
   }
 
   /// A member with the remedy is ready only once a second one has it.
-  private static void bringsARemedyToAllWhenAllFail(ScriptedCluster cluster) {
+  private static void bringsARemedyToAllWhenAllFail(ScriptedResource cluster) {
     cluster.follow(pod -> {
       if (!image(pod).equals("remedy")) {
         return CRASHING;
@@ -179,7 +179,7 @@ final class OperatorPodsIT {
   }
 
   /// With a store's claim, the cluster does not count as new.
-  private static void foundsAnEmptyPdOnlyOnRequest(ScriptedCluster cluster) {
+  private static void foundsAnEmptyPdOnlyOnRequest(ScriptedResource cluster) {
     var claims = MEMBERS.stream().map(name -> claim(cluster.pod(name))).toList();
     var template = cluster.client.persistentVolumeClaims().withName(claims.getFirst()).require();
     var store =
@@ -213,7 +213,7 @@ final class OperatorPodsIT {
         });
   }
 
-  private static void updatesAPodOnRequest(ScriptedCluster cluster, ApiServer api) {
+  private static void updatesAPodOnRequest(ScriptedResource cluster, ApiServer api) {
     cluster.follow(_ -> PodStatusPatch.UNREADY);
     cluster.patch("{'image': 'v3'}");
     cluster.await("Ready", "False", "");
@@ -222,7 +222,7 @@ final class OperatorPodsIT {
         "the update", () -> assertThat(cluster.images()).containsExactly("remedy", "v3", "remedy"));
   }
 
-  private static void crash(ScriptedCluster cluster, String name) {
+  private static void crash(ScriptedResource cluster, String name) {
     cluster.follow(
         pod -> isNamed(pod, name) && !image(pod).equals("wrong") ? CRASHING : byImage(pod));
   }
@@ -236,7 +236,7 @@ final class OperatorPodsIT {
   }
 
   /// Waits until all Pods are ready with this image, and the operator has recorded that.
-  private static void awaitAllProven(ScriptedCluster cluster, String image) {
+  private static void awaitAllProven(ScriptedResource cluster, String image) {
     cluster.await(
         "three members with " + image,
         () -> {
@@ -260,7 +260,7 @@ final class OperatorPodsIT {
         });
   }
 
-  private static String config(ScriptedCluster cluster, String server) {
+  private static String config(ScriptedResource cluster, String server) {
     return cluster.client.configMaps().withName(server).require().getData().get("config.toml");
   }
 }

@@ -12,7 +12,6 @@ import dev.cairn.client.CairnClient;
 import dev.cairn.client.KeyValue;
 import dev.cairn.client.Range;
 import dev.cairn.it.cluster.CairnClients;
-import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.hosts.NetworkExtension;
@@ -185,29 +184,24 @@ final class ProceduresIT {
                 .tls(Path.of(tls.caPath()), Path.of(tls.certPath()), Path.of(tls.keyPath()))
                 .keyspace("DEFAULT")
                 .connect();
-        var target =
-            new RealCluster(
-                    3, List.of("--set=storage.api-version=2", "--set=storage.enable-ttl=true"))
-                .inProcess()) {
+        var target = RealCluster.withStores(3).apiV2().inProcess().build()) {
       var then = source.txn().snapshot();
       var expected = values(then.scan(Range.all()));
       load.awaitProgress();
       admin("log", "flush");
       target.start();
 
-      Command.cairn(
-              List.of(
-                  "restore",
-                  "point",
-                  // PD may move a leader at that time, which leaves a gap of raw data.
-                  "--allow-incomplete",
-                  "--storage=" + s3.url("scheduled"),
-                  "--to=" + then.timestamp(),
-                  "--pd=" + target.pdAddresses()))
+      target
+          .cairn(
+              "restore",
+              "point",
+              // PD may move a leader at that time, which leaves a gap of raw data.
+              "--allow-incomplete",
+              "--storage=" + s3.url("scheduled"),
+              "--to=" + then.timestamp())
           .assertSuccess();
 
-      try (CairnClient restored =
-          CairnClients.patient(target.pdAddresses()).keyspace("DEFAULT").connect()) {
+      try (CairnClient restored = target.cairnClient().keyspace("DEFAULT").connect()) {
         assertThat(values(restored.txn().snapshot().scan(Range.all())))
             .isNotEmpty()
             .isEqualTo(expected);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("seeded")
 final class ShortOperatorIT {
   @RegisterExtension static final NetworkExtension NETWORK = new NetworkExtension();
-  private static final String ADDED_STORE = OperatedCluster.hostName("db-store-3");
+  private static final String ADDED_STORE = RunningResource.hostName("db-store-3");
   private static final String BACKUP_KEY = "c3".repeat(32);
   private static final Map<String, String> MASTER_KEY = Map.of("master.key", "a1".repeat(32));
 
@@ -29,7 +29,7 @@ final class ShortOperatorIT {
     var newImage = TestSize.IS_SOAK ? Builds.currentWithWarmUp() : Builds.current();
     var images = Map.of("old", Builds.current(), "new", newImage);
     try (var api = new FakeApiServer(network.home());
-        var cluster = new OperatedCluster(api, network, images)) {
+        var cluster = new RunningResource(api, network, images)) {
       cluster.startOperator(Builds.current());
       cluster.deploy("old", 1, Builds.SHORT_TEST_STORE_CONFIG);
       assertThat(cluster.takePodEvents()).noneMatch(event -> event.startsWith("stop"));
@@ -37,13 +37,13 @@ final class ShortOperatorIT {
           var load =
               StrictLoad.startWithLongTimeouts(
                   network.addHost("client"),
-                  OperatedCluster.PD_ADDRESS,
+                  RunningResource.PD_ADDRESS,
                   cluster.credentials("app"))) {
         grow(cluster, pd);
         refuseHarmfulChanges(cluster);
         shrinkOnlyAfterTheDrain(cluster, pd);
         refuseAMissingBackupKey(
-            cluster, "s3://bucket/db?endpoint=http://" + OperatedCluster.PD_ADDRESS);
+            cluster, "s3://bucket/db?endpoint=http://" + RunningResource.PD_ADDRESS);
         refuseAnInvalidSpec(cluster);
         refuseAMissingMasterKey(cluster);
         replacePodsOneAtATime(cluster);
@@ -71,7 +71,7 @@ final class ShortOperatorIT {
     }
   }
 
-  private static void addAndRemoveAnHttpServer(OperatedCluster cluster) throws IOException {
+  private static void addAndRemoveAnHttpServer(RunningResource cluster) throws IOException {
     cluster.setHttpServers(1);
     cluster.awaitReady();
     cluster.assertHttpServes("db-http-0");
@@ -83,7 +83,7 @@ final class ShortOperatorIT {
     assertThat(cluster.client.services().withName("db-http").get()).isNull();
   }
 
-  private static void listTokensWithANewCa(OperatedCluster cluster) throws IOException {
+  private static void listTokensWithANewCa(RunningResource cluster) throws IOException {
     var tls = cluster.credentials("admin");
     var line = new ArrayList<>(Builds.current());
     line.addAll(
@@ -92,7 +92,7 @@ final class ShortOperatorIT {
             "create",
             "intruder",
             "--timeout=60",
-            "--pd=" + OperatedCluster.PD_ADDRESS,
+            "--pd=" + RunningResource.PD_ADDRESS,
             "--ca-path=" + tls.caPath(),
             "--cert-path=" + tls.certPath(),
             "--key-path=" + tls.keyPath()));
@@ -103,7 +103,7 @@ final class ShortOperatorIT {
     cluster.awaitWithoutPodEvents("HasTokens", "True", "(intruder)");
   }
 
-  private static void grow(OperatedCluster cluster, PdAdmin pd) {
+  private static void grow(RunningResource cluster, PdAdmin pd) {
     cluster.patch("{'store': {'replicas': 4}, 'leaderZone': 'zone-1'}");
     cluster.awaitReady();
     assertThat(cluster.takePodEvents()).containsExactly("start db-store-3", "ready db-store-3");
@@ -114,7 +114,7 @@ final class ShortOperatorIT {
     pd.moveReplicaTo(ADDED_STORE);
   }
 
-  private static void refuseHarmfulChanges(OperatedCluster cluster) {
+  private static void refuseHarmfulChanges(RunningResource cluster) {
     cluster.patch("{'store': {'replicas': null, 'config': null}}");
     cluster.awaitWithoutPodEvents("Blocked", "True", "data has api-version = 2");
     cluster.awaitWithoutPodEvents("Blocked", "True", "spec.store.replicas is omitted");
@@ -122,7 +122,7 @@ final class ShortOperatorIT {
     cluster.patch("{'store': {'replicas': 4, 'config': '" + config + "'}}");
   }
 
-  private static void shrinkOnlyAfterTheDrain(OperatedCluster cluster, PdAdmin pd) {
+  private static void shrinkOnlyAfterTheDrain(RunningResource cluster, PdAdmin pd) {
     pd.pauseDraining();
     cluster.patch("{'store': {'replicas': 3}}");
     cluster.awaitWithoutPodEvents("Ready", "False", PdAdmin.DRAINING_PAUSED);
@@ -136,7 +136,7 @@ final class ShortOperatorIT {
     assertThat(cluster.removedVolumes().getFirst().resolve("data/CAIRN")).exists();
   }
 
-  private static void refuseAMissingBackupKey(OperatedCluster cluster, String storage) {
+  private static void refuseAMissingBackupKey(RunningResource cluster, String storage) {
     // The edge node lacks the stores' API version, so the change does not begin.
     cluster.patch(
         "{'edge': {'replicas': 1}, 'backup': {'storage': '" + storage + "', 'key-secret': 'b'}}");
@@ -145,18 +145,18 @@ final class ShortOperatorIT {
     cluster.awaitWithoutPodEvents("Blocked", "True", "db-edge-0");
   }
 
-  private static void refuseAnInvalidSpec(OperatedCluster cluster) {
+  private static void refuseAnInvalidSpec(RunningResource cluster) {
     cluster.patch("{'pd': {'config': 'name = `x`'}, 'image': 'new', 'backup': null, 'edge': null}");
     cluster.awaitWithoutPodEvents("Blocked", "True", "cannot be set");
   }
 
-  private static void refuseAMissingMasterKey(OperatedCluster cluster) {
+  private static void refuseAMissingMasterKey(RunningResource cluster) {
     cluster.patch(
         "{'pd': {'config': ''}, 'encryption': {'masterKey': {'secret': {'name': 'key'}}}}");
     cluster.awaitWithoutPodEvents("Blocked", "True", "the Secret key does not exist");
   }
 
-  private static void replacePodsOneAtATime(OperatedCluster cluster) {
+  private static void replacePodsOneAtATime(RunningResource cluster) {
     cluster.writeSecret("key", MASTER_KEY);
     cluster.awaitReady();
     assertThat(cluster.images()).hasSize(4).containsOnly("new");
@@ -165,7 +165,7 @@ final class ShortOperatorIT {
         .containsExactlyInAnyOrder("db-pd-0", "db-store-0", "db-store-1", "db-store-2");
   }
 
-  private static void refuseAnOverwrittenMasterKey(OperatedCluster cluster) {
+  private static void refuseAnOverwrittenMasterKey(RunningResource cluster) {
     cluster.writeSecret("key", Map.of("master.key", "b2".repeat(32)));
     cluster.awaitWithoutPodEvents("Blocked", "True", "lacks the master key");
     cluster.writeSecret("key", MASTER_KEY);

@@ -3,7 +3,6 @@ package dev.cairn.it.dashboard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.it.cluster.StandalonePd;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.tools.bench.ClusterAddress;
 import dev.cairn.tools.bench.DashboardBenchmark;
@@ -16,8 +15,9 @@ import org.junit.jupiter.api.Test;
 final class DashboardBenchmarkIT {
   @Test
   void itLoadsEveryPageAndReadsTheSizeOfTheHistory() {
-    try (var pd = new StandalonePd()) {
-      var address = new ClusterAddress(List.of(pd.address()), RealCluster.DEADLINE, Tls.NONE);
+    try (var cluster = RealCluster.withStores(0).start()) {
+      var address =
+          new ClusterAddress(List.of(cluster.pdAddresses()), RealCluster.DEADLINE, Tls.NONE);
       try (var load = new PdWorkload(address, new FakeTopology(1000, 5))) {
         load.bootstrap();
         var benchmark = new DashboardBenchmark(address);

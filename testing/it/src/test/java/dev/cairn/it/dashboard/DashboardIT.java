@@ -7,9 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
-import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.ClusterExtension;
-import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.Ctl;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.PauseMonitor;
@@ -17,6 +15,7 @@ import dev.cairn.it.cluster.RealCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -56,6 +55,12 @@ final class DashboardIT {
   private static final List<String> SPLIT_KEYS =
       List.of(MARKUP_KEY, "accounts/", "catalog/", "invoices/", "orders/", "payments/", "users/");
 
+  private static final Map<String, String> LABELS =
+      Map.of(
+          "store-1", "zone=east,rack=" + MARKUP_LABEL + ",host=n1",
+          "store-2", "zone=east,rack=r2,host=n2",
+          "store-3", "zone=west,rack=r1,host=n3");
+
   /// Finds the heat map's pixel that differs most from the page in brightness, and returns the
   /// label of the key axis above it.
   private static final String KEY_OF_HOTTEST_PIXEL =
@@ -73,13 +78,10 @@ final class DashboardIT {
 
   @RegisterExtension
   static final ClusterExtension CLUSTER =
-      new ClusterExtension(() ->
-          RealCluster.withPds(
-                  3,
-                  List.of(
-                      List.of("--labels", "zone=east,rack=" + MARKUP_LABEL + ",host=n1"),
-                      List.of("--labels", "zone=east,rack=r2,host=n2"),
-                      List.of("--labels", "zone=west,rack=r1,host=n3")))
+      new ClusterExtension(
+          RealCluster.withStores(3)
+              .pds(3)
+              .storeFlags(name -> List.of("--labels", LABELS.get(name)))
               .inProcess(RealCluster::stores));
 
   @AutoClose private static Browser browser;
@@ -158,7 +160,7 @@ final class DashboardIT {
     var key = ByteString.copyFromUtf8(WRITTEN_KEY);
     long regionId = retrying("the Region", () -> cluster.pdView().region(key)).getRegion().getId();
     var store = cluster.awaitLeader(key);
-    var card = "[data-store-id='" + idOf(store) + "']";
+    var card = "[data-store-id='" + cluster.storeId(store) + "']";
     browser.await(card + "[data-health=healthy]");
 
     store.process().kill();
@@ -185,7 +187,7 @@ final class DashboardIT {
     for (var store : cluster.stores()) {
       store.post("/config", "{\"slow-log-threshold\": \"1ms\"}").assertOk();
     }
-    try (var client = CairnClients.patient(cluster.pdAddresses()).connect();
+    try (var client = cluster.cairnClient().connect();
         var loser = client.txn().begin()) {
       assertThatThrownBy(() -> client.raw().put("k", "v", Duration.ofMinutes(1)))
           .hasMessageContaining("ttl");
@@ -202,9 +204,7 @@ final class DashboardIT {
     browser.run("scrollTo(0, 400)");
     browser.saveScreenshot(SCREENSHOTS.resolve("requests.png"));
     for (var job : List.of("backup", "restore")) {
-      var _ =
-          Command.cairn(
-              List.of(job, "full", "--storage=" + backup, "--pd=" + cluster.pdAddresses()));
+      var _ = cluster.cairn(job, "full", "--storage=" + backup);
     }
     goTo("jobs");
     assertThat(String.join("", browser.texts("tbody tr")))
@@ -215,7 +215,7 @@ final class DashboardIT {
   void aLockAndTheLoadOfItsClientAreShownAsText() {
     var name = MARKUP_LABEL + "@127.0.0.1";
     var key = "~lock" + MARKUP_KEY;
-    try (var client = CairnClients.patient(cluster.pdAddresses()).name(MARKUP_LABEL).connect();
+    try (var client = cluster.cairnClient().name(MARKUP_LABEL).connect();
         var holder = client.txn().beginPessimistic()) {
       holder.put(key, "1");
       open(follower(), "clients");
@@ -369,7 +369,7 @@ final class DashboardIT {
   }
 
   private void assertThePageKeepsItsHistoryWhenItsPdLeaderDies() {
-    var leader = retrying("a PD leader", cluster::pdLeader);
+    var leader = cluster.awaitPdLeader();
     open(leader, "events");
     var failures = browser.texts("[data-event-kind=store-failed]");
     assertThat(failures).as("the events of the killed store").isNotEmpty();
@@ -437,15 +437,7 @@ final class DashboardIT {
   }
 
   private Member follower() {
-    var leader = retrying("a PD leader", cluster::pdLeader);
+    var leader = cluster.awaitPdLeader();
     return cluster.pds().stream().filter(pd -> !pd.equals(leader)).findFirst().orElseThrow();
-  }
-
-  private long idOf(Member store) {
-    return retrying("the stores", cluster.pdView()::stores).stream()
-        .filter(known -> known.getAddress().equals(store.address()))
-        .findFirst()
-        .orElseThrow()
-        .getId();
   }
 }

@@ -3,7 +3,6 @@ package dev.cairn.it.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
@@ -24,14 +23,13 @@ final class BlobFilesIT {
 
   @RegisterExtension
   static final ClusterExtension CLUSTER =
-      new ClusterExtension(() ->
-          new RealCluster(
-                  3,
-                  List.of(
-                      "--set=rocksdb.min-blob-size=16KiB",
-                      "--set=rocksdb.defaultcf.write-buffer-size=1MiB",
-                      "--set=coprocessor.region-split-size=4MiB",
-                      "--set=disk.scrub-interval=1s"))
+      new ClusterExtension(
+          RealCluster.withStores(3)
+              .storeSettings(
+                  "rocksdb.min-blob-size=16KiB",
+                  "rocksdb.defaultcf.write-buffer-size=1MiB",
+                  "coprocessor.region-split-size=4MiB",
+                  "disk.scrub-interval=1s")
               .inProcess(RealCluster::allButTheFirstStore));
 
   private static byte[] key(int i) {
@@ -54,7 +52,7 @@ final class BlobFilesIT {
   void regionsSplitAndACorruptFileIsReplaced() throws IOException {
     var cluster = CLUSTER.cluster();
     var victim = cluster.stores().getFirst();
-    try (var client = CairnClients.patient(cluster.pdAddresses()).connect()) {
+    try (var client = cluster.cairnClient().connect()) {
       RealCluster.awaiting("the format level allows blob files")
           .until(() -> {
             for (int i = 0; i < 8; i++) {

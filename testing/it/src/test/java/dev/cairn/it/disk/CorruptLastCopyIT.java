@@ -3,7 +3,6 @@ package dev.cairn.it.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.cluster.SstFiles;
@@ -11,7 +10,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -25,7 +23,8 @@ final class CorruptLastCopyIT {
   @RegisterExtension
   static final ClusterExtension CLUSTER =
       new ClusterExtension(() ->
-          new RealCluster(1, List.of("--config", writeConfig(20).toString()))
+          RealCluster.withStores(1)
+              .storeFlags("--config", writeConfig(20).toString())
               .inProcess(RealCluster::pds));
 
   private static Path writeConfig(int compactionTrigger) {
@@ -50,7 +49,7 @@ final class CorruptLastCopyIT {
     for (int i = 0; i < 400; i++) {
       written.put("k%04d".formatted(i), UUID.randomUUID().toString().repeat(3));
     }
-    try (var client = CairnClients.patient(cluster.pdAddresses()).connect()) {
+    try (var client = cluster.cairnClient().connect()) {
       client.raw().batchPut(written);
       var file = SstFiles.stopAndFlush(store);
       cluster.start();

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.client.CairnClient;
-import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
@@ -27,14 +26,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class CorruptSstIT {
   @RegisterExtension
   static final ClusterExtension CLUSTER =
-      new ClusterExtension(() ->
-          new RealCluster(
-                  3,
-                  List.of(
-                      "--set",
-                      "disk.scrub-bytes-per-sec=0B",
-                      "--set",
-                      "rocksdb.defaultcf.level0-file-num-compaction-trigger=20"))
+      new ClusterExtension(
+          RealCluster.withStores(3)
+              .storeSettings(
+                  "disk.scrub-bytes-per-sec=0B",
+                  "rocksdb.defaultcf.level0-file-num-compaction-trigger=20")
               .inProcess(RealCluster::allButTheFirstStore));
 
   private static final ByteString UNAFFECTED = ByteString.copyFromUtf8("z");
@@ -50,7 +46,7 @@ final class CorruptSstIT {
   static void split() {
     var cluster = CLUSTER.cluster();
     cluster.splitAndScatter(List.of("b", "c", "d", "e", "f", "z"));
-    client = CairnClients.patient(cluster.pdAddresses()).connect();
+    client = cluster.cairnClient().connect();
     victim = cluster.stores().getFirst();
   }
 

@@ -5,7 +5,6 @@ import static dev.cairn.it.cluster.DiskFaults.flag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.it.cluster.ClusterExtension;
-import dev.cairn.it.cluster.DiskFaults;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
@@ -38,7 +37,12 @@ final class DiskFaultIT {
   private static final ByteString VALUE = ByteString.copyFrom(new byte[1_000]);
 
   @RegisterExtension
-  static final ClusterExtension CLUSTER = new ClusterExtension(DiskFaultIT::create);
+  static final ClusterExtension CLUSTER =
+      new ClusterExtension(
+          RealCluster.withStores(3)
+              .diskFaults()
+              // The cache is smaller than the data, so that gets read SST files.
+              .storeSettings("storage.block-cache.capacity=16MiB"));
 
   private final LongAdder completed = new LongAdder();
   private final LongAdder errors = new LongAdder();
@@ -46,11 +50,6 @@ final class DiskFaultIT {
   private final List<String> report =
       new ArrayList<>(List.of("each second: operations/leaders on the store/its readiness"));
   private volatile boolean stopping;
-
-  /// The cache is smaller than the data, so that gets read SST files.
-  private static RealCluster create() {
-    return DiskFaults.cluster(3, List.of("--set", "storage.block-cache.capacity=16MiB"));
-  }
 
   private static ByteString key(int number) {
     return ByteString.copyFromUtf8("key" + (1_000_000 + number));

@@ -8,8 +8,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.encryption.MasterKeyFile;
 import dev.cairn.base.env.SystemEnv;
-import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.ClusterExtension;
+import dev.cairn.it.cluster.ClusterOptions;
 import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.Ctl;
 import dev.cairn.it.cluster.Member;
@@ -21,7 +21,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
@@ -54,7 +53,7 @@ final class EncryptionIT {
   @TempDir private static Path home;
 
   @RegisterExtension
-  static final ClusterExtension CLUSTER = new ClusterExtension(EncryptionIT::newCluster);
+  static final ClusterExtension CLUSTER = new ClusterExtension(EncryptionIT::options);
 
   private final RealCluster cluster = CLUSTER.cluster();
   private final Member victim = cluster.stores().getFirst();
@@ -62,10 +61,13 @@ final class EncryptionIT {
   private final Map<String, String> transactional = new TreeMap<>();
   private final Random random = new Random(1);
 
-  private static RealCluster newCluster() {
+  private static ClusterOptions options() {
     var config = "--config=" + write("config.toml", "");
-    var store = List.of(config, "--set=rocksdb.min-blob-size=4KiB");
-    return new RealCluster(3, store, List.of(config)).inProcess(all -> all.stores().subList(1, 3));
+    return RealCluster.withStores(3)
+        .pdFlags(config)
+        .storeFlags(config)
+        .storeSettings("rocksdb.min-blob-size=4KiB")
+        .inProcess(all -> all.stores().subList(1, 3));
   }
 
   @Test
@@ -103,7 +105,7 @@ final class EncryptionIT {
 
     configure("aes128-ctr", NEXT_KEY, KEY);
     cluster.start();
-    try (var client = CairnClients.patient(cluster.pdAddresses()).connect()) {
+    try (var client = cluster.cairnClient().connect()) {
       assertThat(client.raw().batchGet(raw.keySet().toArray(String[]::new)).equals(raw))
           .as("all raw pairs are there")
           .isTrue();
@@ -128,7 +130,7 @@ final class EncryptionIT {
   private void load(String round) {
     var prefix = MARKER + round;
     cluster.splitAndScatter(List.of(prefix + "a", prefix + "s"));
-    try (var client = CairnClients.patient(cluster.pdAddresses()).connect();
+    try (var client = cluster.cairnClient().connect();
         var official = cluster.client()) {
       transactional.put(prefix + "txn", value(100));
       client.transact(txn -> {
@@ -218,16 +220,13 @@ final class EncryptionIT {
   }
 
   private void checkAStoppedStoreIsSurveyedWithItsKey() {
-    try (var fresh = new RealCluster(0).inProcess()) {
-      fresh.pd().process().start();
+    try (var fresh = RealCluster.withStores(0).inProcess().start()) {
       RealCluster.awaiting("the new PD").until(() -> fresh.pd().status("/pd/api/v1/leader") == 200);
       var directories =
           cluster.stores().stream()
               .map(store -> store.dataDir().toString())
               .collect(Collectors.joining(","));
-      var line =
-          new ArrayList<>(
-              List.of("pd-recover", "--pd", fresh.pdAddresses(), "--store-dirs", directories));
+      var line = fresh.caller().line("pd-recover", "--store-dirs", directories);
       assertThat(Command.cairn(line).output()).contains("is encrypted with the master key");
       line.add("--store-config=" + home.resolve("config.toml"));
       Command.cairn(line).assertSuccess();
@@ -293,9 +292,7 @@ final class EncryptionIT {
   }
 
   private String cairn(String... arguments) {
-    var line = new ArrayList<>(List.of(arguments));
-    line.addAll(List.of("--pd", cluster.pdAddresses()));
-    return Command.cairn(line).checkedOutput();
+    return cluster.cairn(arguments).checkedOutput();
   }
 
   private static void configure(String method, String key, String previous) {

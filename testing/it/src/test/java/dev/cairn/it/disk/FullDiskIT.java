@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
@@ -48,19 +47,16 @@ final class FullDiskIT {
 
   private static void onSmallDisk(int reserveMib, Scenario scenario) throws IOException {
     var options =
-        List.of(
-            "--set",
-            "storage.reserve-space=" + reserveMib + "MiB",
-            "--set",
-            "raft-engine.target-file-size=8MiB",
-            "--set",
-            "raftstore.raft-log-gc-size-limit=16MiB",
-            "--set",
-            "rocksdb.write-buffer-limit=16MiB",
-            // More than the disk holds: the tests send every request with the first epoch.
-            "--set",
-            "coprocessor.region-split-size=1GiB");
-    try (var cluster = new RealCluster(1, options).inProcess(RealCluster::pds)) {
+        RealCluster.withStores(1)
+            .storeSettings(
+                "storage.reserve-space=" + reserveMib + "MiB",
+                "raft-engine.target-file-size=8MiB",
+                "raftstore.raft-log-gc-size-limit=16MiB",
+                "rocksdb.write-buffer-limit=16MiB",
+                // More than the disk holds: the tests send every request with the first epoch.
+
+                "coprocessor.region-split-size=1GiB");
+    try (var cluster = options.inProcess(RealCluster::pds).build()) {
       var store = cluster.stores().getFirst();
       var disk = Files.createDirectories(store.dataDir());
       assumeTrue(
@@ -70,7 +66,7 @@ final class FullDiskIT {
         cluster.start();
         scenario.run(cluster, disk);
       } catch (Throwable failure) {
-        failure.addSuppressed(new AssertionError(store.process().logTail(60)));
+        cluster.addStateTo(failure);
         throw failure;
       } finally {
         store.process().close();
@@ -117,7 +113,7 @@ final class FullDiskIT {
   private static void deleteInTransactionsAndCollectGarbage(RealCluster cluster, Path disk)
       throws IOException {
     var replica = cluster.replica(cluster.stores().getFirst(), ByteString.EMPTY);
-    try (var client = CairnClients.patient(cluster.pdAddresses()).connect()) {
+    try (var client = cluster.cairnClient().connect()) {
       var txn = client.txn();
       var keys = IntStream.range(0, TXN_VALUES).mapToObj(i -> key(i).toByteArray()).toList();
       keys.forEach(key -> txn.execute(put -> put.put(key, VALUE.toByteArray())));

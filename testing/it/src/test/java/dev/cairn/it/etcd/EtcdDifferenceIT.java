@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.cairn.it.cluster.Etcd;
 import dev.cairn.it.cluster.ExternalProgram;
-import dev.cairn.it.cluster.StandalonePd;
+import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.cluster.TestSize;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,9 +23,10 @@ final class EtcdDifferenceIT {
         "etcd is not installed, so there is nothing to compare with: apt-get install etcd-server");
     long seed = Long.getLong("it.seed", System.nanoTime());
     reporter.publishEntry("seed (repeat with -Dit.seed=…)", Long.toString(seed));
-    try (var pd = new StandalonePd();
+    try (var cluster = RealCluster.withStores(0).start();
         var etcd = new Etcd()) {
-      new EtcdComparison(etcd.channel(), pd.channel(), seed).run(REQUESTS);
+      var pd = cluster.channels().to(cluster.pdAddresses());
+      new EtcdComparison(etcd.channel(), pd, seed).run(REQUESTS);
     }
   }
 }

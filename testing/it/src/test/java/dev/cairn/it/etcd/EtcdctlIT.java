@@ -3,40 +3,29 @@ package dev.cairn.it.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Etcdctl;
 import dev.cairn.it.cluster.ExternalProgram;
+import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.it.cluster.StandalonePd;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Runs the installed, unmodified `etcdctl` against PD. Each test uses its own keys.
 final class EtcdctlIT {
-  private static @Nullable StandalonePd pd;
+  @RegisterExtension static final ClusterExtension CLUSTER = new ClusterExtension(0);
 
   @BeforeAll
-  static void start() {
+  static void needsEtcdctl() {
     assumeTrue(
         ExternalProgram.isInstalled("etcdctl"),
         "etcdctl is not installed: apt-get install etcd-client");
-    pd = new StandalonePd();
   }
 
-  @AfterAll
-  static void stop() {
-    if (pd != null) {
-      pd.close();
-    }
-  }
-
-  private static StandalonePd pd() {
-    if (pd == null) {
-      throw new AssertionError("not started");
-    }
-    return pd;
+  private static Member pd() {
+    return CLUSTER.cluster().pd();
   }
 
   private static Etcdctl etcdctl() {
@@ -176,8 +165,8 @@ final class EtcdctlIT {
         .contains("etcdserver: mvcc: required revision is a future revision");
     var lease = grant(1000);
     ctl.run("put", "kept/b", "3", "--lease=" + lease);
-    pd().kill();
-    pd().start();
+    pd().process().kill();
+    CLUSTER.cluster().start();
     assertThat(ctl.run("get", "kept/", "--prefix")).isEqualTo("kept/a\n2\nkept/b\n3\n");
     assertThat(ctl.run("lease", "timetolive", lease, "--keys")).contains("kept/b");
   }

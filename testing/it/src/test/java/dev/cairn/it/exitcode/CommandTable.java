@@ -188,7 +188,7 @@ final class CommandTable {
                 .with(RETRIES_LONG),
             // Not beside the cut-over, which leaves a primary with another fence as it is.
             report("ctl fence", (c, out) -> out.contains("DEFAULT") == c.hasFence())
-                .given(ObservedCluster::fenceKeyspace),
+                .given(ClusterObserver::fenceKeyspace),
             change("ctl fence remove --keyspace DEFAULT", (c, _) -> !c.hasFence())),
         List.of(
             change(
@@ -315,7 +315,7 @@ final class CommandTable {
                     (c, _) -> c.txn("u/point/k").equals("in-log"))
                 .with(RETRIES_LONG),
             change("restore abort", (c, _) -> !c.hasUnfinishedRestore())
-                .given(ObservedCluster::recordUnfinishedRestore)),
+                .given(ClusterObserver::recordUnfinishedRestore)),
         List.of(
             change("ctl compact --cf lock", (c, out) -> c.allStoresAreUp() && out.contains("MiB"))),
         List.of(
@@ -377,7 +377,7 @@ final class CommandTable {
   private static List<Row> members() {
     return List.of(
         change("ctl member leader transfer pd-2", (c, _) -> c.pdHas("/leader", "/name", "pd-2"))
-            .given(ObservedCluster::joinPd),
+            .given(ClusterObserver::joinPd),
         change("ctl member leader resign", (c, _) -> c.pdHas("/leader", "/name", "pd-1"))
             .given(c -> c.makePdLeader("pd-2")),
         change(
@@ -413,19 +413,19 @@ final class CommandTable {
     return Long.parseLong(table.lines().toList().getLast().split(" ", -1)[0]);
   }
 
-  private static boolean isPast(ObservedCluster cluster, long timestamp) {
+  private static boolean isPast(ClusterObserver cluster, long timestamp) {
     return timestamp < cluster.client().txn().timestamp();
   }
 
-  private static boolean saysNoRecovery(ObservedCluster cluster, String output) {
+  private static boolean saysNoRecovery(ClusterObserver cluster, String output) {
     return output.contains("No unsafe recovery") && !cluster.pdHas(RECOVERY, "/state", "running");
   }
 
-  private static boolean hasBenchmarkKey(ObservedCluster cluster) {
+  private static boolean hasBenchmarkKey(ClusterObserver cluster) {
     return cluster.client().raw().scan(Range.prefix("0")).iterator().hasNext();
   }
 
-  private static long metricsPages(ObservedCluster cluster, String name) {
+  private static long metricsPages(ClusterObserver cluster, String name) {
     try (var zip = new ZipFile(cluster.output(name).toFile())) {
       return zip.stream().filter(entry -> entry.getName().endsWith("/metrics.txt")).count();
     } catch (IOException e) {

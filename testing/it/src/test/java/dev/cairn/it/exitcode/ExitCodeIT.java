@@ -2,7 +2,7 @@ package dev.cairn.it.exitcode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.it.access.RolesCluster;
+import dev.cairn.it.access.RolesFixture;
 import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.exitcode.Row.Trait;
@@ -63,7 +63,7 @@ final class ExitCodeIT {
   /// The control: a row cannot pass the other tests merely because its command always fails.
   @Test
   void onAHealthyClusterEveryCommandSucceeds() {
-    try (var cluster = new ObservedCluster(inputs)) {
+    try (var cluster = new ClusterObserver(inputs)) {
       cluster.awaitHealthy(true);
       new Sweep(NO_FAILURE)
           .observing(cluster, row -> runPatiently(cluster, row))
@@ -73,7 +73,7 @@ final class ExitCodeIT {
 
   @Test
   void withOneStoreDown() {
-    try (var cluster = new ObservedCluster(inputs)) {
+    try (var cluster = new ClusterObserver(inputs)) {
       cluster.killStores(2);
       new Sweep(ANY_ERROR + VERDICTS)
           .observing(
@@ -89,7 +89,7 @@ final class ExitCodeIT {
 
   @Test
   void withoutAQuorumOfStoresAndInterruptedWhileWaitingForIt() {
-    try (var cluster = new ObservedCluster(inputs)) {
+    try (var cluster = new ClusterObserver(inputs)) {
       cluster.killStores(1, 2);
       var sweep =
           new Sweep(ANY_ERROR + VERDICTS)
@@ -116,7 +116,7 @@ final class ExitCodeIT {
 
   @Test
   void withTheConnectionToPdCutBeforeAResponse() {
-    try (var cluster = new ObservedCluster(inputs)) {
+    try (var cluster = new ClusterObserver(inputs)) {
       cluster.awaitHealthy(true);
       var sweep =
           new Sweep(ANY_ERROR).observing(cluster, row -> loseResponse(cluster.target(), row));
@@ -138,8 +138,7 @@ final class ExitCodeIT {
 
   @Test
   void withoutAQuorumOfPd() throws IOException {
-    try (var cluster = RealCluster.withPds(2, 1).inProcess()) {
-      cluster.start();
+    try (var cluster = RealCluster.withStores(1).pds(2).inProcess().start()) {
       cluster.pds().getLast().process().kill();
       RealCluster.awaiting("PD has no leader")
           .until(() -> cluster.pd().status("/pd/api/v1/stores") == 503);
@@ -160,9 +159,9 @@ final class ExitCodeIT {
 
   @Test
   void withACertificateThatLacksTheRight() throws IOException {
-    try (var cluster = new RolesCluster(home)) {
-      var stranger = unobserved(cluster.leader().clientAddress(), tls(cluster, "stranger"));
-      var viewer = unobserved(cluster.leader().clientAddress(), tls(cluster, "viewer"));
+    try (var cluster = new RolesFixture()) {
+      var stranger = unobserved(cluster.leader().address(), cluster.as("stranger").tlsFlags("--"));
+      var viewer = unobserved(cluster.leader().address(), cluster.as("viewer").tlsFlags("--"));
       var changes = CommandTable.rows().stream().filter(row -> row.has(Trait.CHANGES)).toList();
       var reports = CommandTable.rows().stream().filter(row -> !row.has(Trait.CHANGES)).toList();
 
@@ -177,7 +176,7 @@ final class ExitCodeIT {
   }
 
   @SuppressWarnings("SystemOut") // A repeat is reported.
-  private static Command runPatiently(ObservedCluster cluster, Row row) {
+  private static Command runPatiently(ClusterObserver cluster, Row row) {
     var result = runToItsEnd(cluster.target(), row.line(), PATIENT_SECONDS);
     int repeats = row.has(Trait.SENSITIVE_TO_PAUSES) ? REPEATS_MAX : 0;
     for (int i = 0; i < repeats && result.code() != 0; i++) {
@@ -241,13 +240,6 @@ final class ExitCodeIT {
 
   private static String address(PartitionProxy proxy) {
     return "127.0.0.1:" + proxy.address().getPort();
-  }
-
-  private static List<String> tls(RolesCluster cluster, String name) {
-    return List.of(
-        "--ca-path=" + cluster.file("ca.pem"),
-        "--cert-path=" + cluster.file(name + ".pem"),
-        "--key-path=" + cluster.file(name + ".key"));
   }
 
   /// A target on which no command gets far enough to need real ids.

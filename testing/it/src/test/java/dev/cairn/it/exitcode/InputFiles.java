@@ -19,8 +19,7 @@ final class InputFiles {
         directory.resolve("rule.json"),
         "{\"group_id\":\"extra\",\"id\":\"a?b\",\"role\":\"learner\",\"count\":1}");
     Files.copy(Path.of("../../clients/examples/functions/pop.wat"), directory.resolve("pop.wat"));
-    try (var source = new RealCluster(1).inProcess()) {
-      source.start();
+    try (var source = RealCluster.withStores(1).inProcess().start()) {
       var target =
           new Target(source.pdAddresses(), "", Map.of("$IN", directory.toString()), List.of());
       for (var line :

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 /// @param preparation runs just before the command, and needs only PD
 record Row(
     String line,
-    BiPredicate<ObservedCluster, String> observation,
-    Consumer<ObservedCluster> preparation,
+    BiPredicate<ClusterObserver, String> observation,
+    Consumer<ClusterObserver> preparation,
     Set<Trait> traits) {
 
   enum Trait {
@@ -25,15 +25,15 @@ record Row(
     SENSITIVE_TO_PAUSES
   }
 
-  static Row report(String line, BiPredicate<ObservedCluster, String> isTrue) {
+  static Row report(String line, BiPredicate<ClusterObserver, String> isTrue) {
     return new Row(line, isTrue, _ -> {}, Set.of());
   }
 
-  static Row change(String line, BiPredicate<ObservedCluster, String> hasHappened) {
+  static Row change(String line, BiPredicate<ClusterObserver, String> hasHappened) {
     return report(line, hasHappened).with(Trait.CHANGES);
   }
 
-  Row given(Consumer<ObservedCluster> step) {
+  Row given(Consumer<ClusterObserver> step) {
     return new Row(line, observation, step, traits);
   }
 

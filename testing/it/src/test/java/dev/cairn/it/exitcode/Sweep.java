@@ -28,7 +28,7 @@ final class Sweep {
   }
 
   /// Runs the whole table. A command may exit with 0 only if its row's observation holds.
-  Sweep observing(ObservedCluster cluster, Function<Row, Command> run) {
+  Sweep observing(ClusterObserver cluster, Function<Row, Command> run) {
     for (var stage : CommandTable.STAGES) {
       runAll(
           stage,

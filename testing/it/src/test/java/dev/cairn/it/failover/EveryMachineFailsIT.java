@@ -13,7 +13,6 @@ import dev.cairn.sim.check.LinearizabilityChecker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import kvproto.metapb.Store;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class EveryMachineFailsIT {
   @RegisterExtension
   static final ClusterExtension CLUSTER =
-      new ClusterExtension(() -> RealCluster.partitionable(3, 4));
+      new ClusterExtension(RealCluster.withStores(4).pds(3).partitionable());
 
   private static final int THREADS = 8;
   private static final int CALLS_PER_FAULT = 300;
@@ -50,7 +49,7 @@ final class EveryMachineFailsIT {
         awaitProgress(member.name() + " is killed", load, timestamps);
         cluster.start();
       }
-      var leader = RealCluster.retrying("a PD leader", cluster::pdLeader);
+      var leader = cluster.awaitPdLeader();
       cluster.isolate(leader);
       awaitProgress(leader.name() + ", the PD leader, is isolated", load, timestamps);
       cluster.rejoin();
@@ -81,7 +80,7 @@ final class EveryMachineFailsIT {
   }
 
   private static void remove(RealCluster cluster, Member store) {
-    long id = idOf(cluster, store);
+    long id = cluster.storeId(store);
     assertThat(Ctl.run(cluster, "store", "delete", "" + id).code()).isZero();
     RealCluster.awaiting("store " + id + " is empty")
         .until(() -> cluster.pdView().stores().stream().noneMatch(one -> one.getId() == id));
@@ -91,19 +90,11 @@ final class EveryMachineFailsIT {
   }
 
   private static void replaceByNewMachine(RealCluster cluster, Member store) {
-    long id = idOf(cluster, store);
+    long id = cluster.storeId(store);
     store.process().kill();
     cluster.forgetStore(store);
     assertThat(Ctl.run(cluster, "store", "delete", "" + id, "--force").code()).isZero();
     cluster.addStore("store-new").process().start();
     cluster.awaitReplicated();
-  }
-
-  private static long idOf(RealCluster cluster, Member member) {
-    return RealCluster.retrying("the stores", cluster.pdView()::stores).stream()
-        .filter(store -> store.getAddress().equals(member.address()))
-        .mapToLong(Store::getId)
-        .findFirst()
-        .orElseThrow();
   }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.engine.encryption.EncryptionSettings;
-import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.server.StoppedStore;
 import java.util.List;
@@ -19,7 +18,7 @@ final class KillAfterSplitIT {
   void aStartAndAnOfflineSurveyBothFindTheNewRegion() {
     var cluster = CLUSTER.cluster();
     var store = cluster.stores().getFirst();
-    try (var client = CairnClients.patient(cluster.pdAddresses()).connect()) {
+    try (var client = cluster.cairnClient().connect()) {
       client.raw().put("a", "before");
       cluster.splitAndScatter(List.of("m"));
       client.raw().put("b", "after");

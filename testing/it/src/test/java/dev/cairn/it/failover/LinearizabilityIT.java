@@ -28,7 +28,8 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("soak")
 final class LinearizabilityIT {
   @RegisterExtension
-  static final ClusterExtension CLUSTER = new ClusterExtension(() -> RealCluster.behindProxies(3));
+  static final ClusterExtension CLUSTER =
+      new ClusterExtension(RealCluster.withStores(3).behindProxies());
 
   private static final int THREADS = 8;
 

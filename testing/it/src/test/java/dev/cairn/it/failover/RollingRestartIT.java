@@ -19,7 +19,7 @@ final class RollingRestartIT {
   @RegisterExtension
   static final ClusterExtension CLUSTER =
       new ClusterExtension(
-          () -> RealCluster.withPds(3, 3).inProcess(RollingRestartIT::withoutSignals));
+          RealCluster.withStores(3).pds(3).inProcess(RollingRestartIT::withoutSignals));
 
   private static final int USERS = 6;
   private static final int CALLS_BETWEEN = 300;
@@ -44,8 +44,7 @@ final class RollingRestartIT {
           member.process().stop(RealCluster.DEADLINE);
           cluster.start();
           // The documented rolling restart procedure.
-          RealCluster.awaiting(member.name() + " has caught up")
-              .until(() -> member.status("/ready?level=full") == 200);
+          cluster.awaitReady(member);
           awaitCalls(users);
         }
       } finally {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.RealCluster;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.tikv.shade.com.google.protobuf.ByteString;
@@ -17,21 +16,15 @@ final class SemiSyncIT {
 
   @RegisterExtension
   static final ClusterExtension CLUSTER =
-      new ClusterExtension(() ->
-          RealCluster.inZones(
-                  List.of("a", "a", "b"),
-                  Stream.concat(
-                          RealCluster.STABLE_LEADERS.stream(),
-                          Stream.of(
-                              "--set",
-                              "replication.mode=semi-sync",
-                              "--set",
-                              "replication.semi-sync-timeout=4s",
-                              "--set",
-                              "replication.max-bandwidth=2MiB",
-                              "--set",
-                              "raft-engine.memory-limit=1MiB"))
-                      .toList())
+      new ClusterExtension(
+          RealCluster.withStores(3)
+              .stableLeaders()
+              .storeSettings(
+                  "replication.mode=semi-sync",
+                  "replication.semi-sync-timeout=4s",
+                  "replication.max-bandwidth=2MiB",
+                  "raft-engine.memory-limit=1MiB")
+              .storeFlags(name -> List.of("--labels", name.equals("store-3") ? "zone=b" : "zone=a"))
               .inProcess());
 
   private static void awaitNoFallback() {

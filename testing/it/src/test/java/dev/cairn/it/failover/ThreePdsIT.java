@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class ThreePdsIT {
   @RegisterExtension
   static final ClusterExtension CLUSTER =
-      new ClusterExtension(() -> RealCluster.withPds(3, 3).inProcess(RealCluster::stores));
+      new ClusterExtension(RealCluster.withStores(3).pds(3).inProcess(RealCluster::stores));
 
   private static final int ROUNDS = 3;
 
@@ -56,7 +56,7 @@ final class ThreePdsIT {
         var timestamps = new TimestampLoad(cluster.channels(), addresses)) {
       for (int round = 0; round < rounds; round++) {
         var regions = RealCluster.retrying("the Regions", cluster.pdView()::regions).size();
-        var leader = RealCluster.retrying("a PD leader", cluster::pdLeader);
+        var leader = cluster.awaitPdLeader();
         fault.accept(leader);
         long faultNanos = System.nanoTime();
         RealCluster.awaiting("timestamps without " + leader.name())
@@ -76,8 +76,7 @@ final class ThreePdsIT {
         }
         cluster.start();
         // The next round needs this member for its quorum.
-        RealCluster.awaiting(leader.name() + " has caught up")
-            .until(() -> leader.status("/ready?level=full") == 200);
+        cluster.awaitReady(leader);
         timestamps.check();
       }
       load.stop();

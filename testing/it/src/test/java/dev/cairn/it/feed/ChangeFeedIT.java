@@ -35,11 +35,9 @@ final class ChangeFeedIT {
     var primary = PRIMARY.cluster();
     primary.awaitReplicated();
     var pd = primary.pdAddresses();
-    try (var standby =
-            new RealCluster(1, List.of(), List.of("--set=replication.max-replicas=1")).inProcess();
+    try (var standby = RealCluster.withStores(1).replicas(1).inProcess().start();
         var feed = ExternalProgram.start(directory.resolve("feed").toString(), pd);
         var client = CairnClients.patient(pd).connect()) {
-      standby.start();
       feed.awaitOutput("resolved ");
       var to = standby.pdAddresses();
       try (var bank =

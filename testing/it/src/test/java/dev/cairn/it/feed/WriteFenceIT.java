@@ -12,7 +12,6 @@ import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.internal.WriteFence;
 import dev.cairn.client.internal.WriteFenceException;
 import dev.cairn.client.internal.WriteFences;
-import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.Ctl;
@@ -24,7 +23,6 @@ import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.load.OfficialTransaction;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -47,7 +45,7 @@ final class WriteFenceIT {
 
   @BeforeEach
   void connect() {
-    connection = ClusterConnection.connect(List.of(cluster.pdAddresses()), DEADLINE, 1);
+    connection = cluster.caller().connect(DEADLINE);
     fences = new WriteFences(connection);
   }
 
@@ -65,7 +63,7 @@ final class WriteFenceIT {
   }
 
   private void put() {
-    try (var client = CairnClients.patient(cluster.pdAddresses()).connect()) {
+    try (var client = cluster.cairnClient().connect()) {
       client.raw().put("key", "value");
     }
   }
@@ -117,7 +115,7 @@ final class WriteFenceIT {
     assertThat(Ctl.run(cluster, "fence").checkedOutput())
         .containsPattern("\\(all\\) +cut-over")
         .containsPattern("warning: .*" + store.address());
-    assertThat(Command.cairn(List.of("status", "--pd", cluster.pdAddresses())).output())
+    assertThat(cluster.cairn("status").output())
         .containsPattern("write fence +the cluster refuses writes \\(cut-over\\)");
 
     cluster.start();
@@ -155,8 +153,7 @@ final class WriteFenceIT {
     cluster.pd().process().kill();
     cluster.pd().wipe();
     cluster.pd().process().start();
-    var line = new ArrayList<>(List.of("pd-recover", "--pd", cluster.pdAddresses()));
-    line.addAll(List.of("--store-dirs", store.dataDir().toString()));
+    var line = cluster.caller().line("pd-recover", "--store-dirs", store.dataDir().toString());
     line.addAll(List.of(flags));
     Command.cairn(line).assertSuccess();
     cluster.start();

@@ -10,7 +10,6 @@ import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5AsyncClient;
 import dev.cairn.gateway.storage.DeviceStore;
 import dev.cairn.gateway.storage.KeptMessage;
-import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Command;
@@ -271,7 +270,7 @@ final class GatewayIT {
     IntStream.range(0, DEVICES).forEach(i -> publish(i).join());
     publish("factory/a/end/state", payload(0)).join();
     awaitText("/metrics", "device=\"end\"", last);
-    try (var client = CairnClients.patient(cluster.pdAddresses()).connect()) {
+    try (var client = cluster.cairnClient().connect()) {
       var store = new DeviceStore(client.raw(), prefix);
       assertThat(
               IntStream.range(0, DEVICES)

@@ -25,7 +25,6 @@ import dev.cairn.gateway.storage.ReadingWriter;
 import dev.cairn.gateway.storage.Retention;
 import dev.cairn.gateway.storage.SourceStates;
 import dev.cairn.gateway.storage.Tally;
-import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Http;
 import dev.cairn.net.port.FreePorts;
@@ -96,7 +95,7 @@ final class MqttIT {
   void connect() throws IOException {
     broker = new Broker(dir);
     device = broker.connectDevice();
-    client = CairnClients.patient(CLUSTER.cluster().pdAddresses()).connect();
+    client = CLUSTER.cluster().cairnClient().connect();
     store = new DeviceStore(client.raw(), UUID.randomUUID() + "/");
   }
 

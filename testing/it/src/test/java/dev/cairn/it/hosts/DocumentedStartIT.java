@@ -2,15 +2,14 @@ package dev.cairn.it.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import dev.cairn.client.CairnClientBuilder;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.error.UndeterminedException;
-import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.ExternalProgram;
 import dev.cairn.it.cluster.GoExamples;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.net.tls.Tls;
 import dev.cairn.net.tls.TlsConfig;
 import java.io.IOException;
 import java.net.URI;
@@ -26,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
-import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -43,6 +42,10 @@ final class DocumentedStartIT {
   private final List<Host> nodes =
       List.of(network.addHost("node1"), network.addHost("node2"), network.addHost("node3"));
   private final Host workstation = network.addHost("workstation");
+
+  @AutoClose
+  private final RealCluster cluster = new RealCluster(new HostPlacement(network), files("ops"));
+
   private int commandsRun;
 
   @Test
@@ -51,44 +54,45 @@ final class DocumentedStartIT {
     runAll(block("cairn cert"));
     shell(workstation, block("umask"));
     runAll(block("cairn context"));
-    var files = new TlsConfig(cert("ca.pem"), cert("ops.pem"), cert("ops.key"), List.of());
-    var tls = Tls.once(files).forHttp();
-    var cluster = documentedCluster(tls);
+    var tls = cluster.caller().tls().forHttp();
+    addDocumentedServers();
     cluster.start();
+    cluster.awaitReady();
     assertThat(runAll(block("cairn ctl store")).getFirst())
         .contains(cluster.stores().stream().map(Member::address).toList());
 
-    try (var bank = startBank(cluster);
+    try (var bank = startBank();
         var http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(tls).build()) {
       GoExamples.awaitTransfers(bank);
-      assertThatABurstHasTrueOutcomes(cluster);
-      network.isolate(cluster.host(regionLeader(cluster)));
+      assertThatABurstHasTrueOutcomes();
+      network.isolate(network.hostOf(regionLeader()));
       GoExamples.awaitTransfers(bank);
       assertThat(runAll(block("cairn txn get")).getFirst().lines()).contains("hello");
       network.heal();
       // The next fault cuts off a store too, so this one must be back first.
-      cluster.members().forEach(cluster::awaitReady);
-      var forwarded = isolatePdLeaderDuringARequest(cluster, http);
+      cluster.awaitReady();
+      var forwarded = isolatePdLeaderDuringARequest(http);
       GoExamples.awaitTransfers(bank);
       assertThat(forwarded).as("the follower's response").succeedsWithin(RealCluster.DEADLINE);
       network.heal();
-      GoExamples.stopAndAudit(bank, appClient(cluster));
+      GoExamples.stopAndAudit(bank, appClient());
     }
-    cluster.members().forEach(cluster::awaitReady);
+    cluster.awaitReady();
     RealCluster.awaiting("equal replicas")
         .untilAsserted(() -> runAll(block("cairn ctl region --check")));
   }
 
-  private CairnClientBuilder appClient(HostCluster cluster) {
-    return CairnClients.patient(cluster.pdAddresses())
+  private CairnClientBuilder appClient() {
+    return cluster
+        .cairnClient()
         .tls(Path.of(cert("ca.pem")), Path.of(cert("app.pem")), Path.of(cert("app.key")));
   }
 
   /// Starts more puts at once than new servers are likely to finish within their timeout.
-  private void assertThatABurstHasTrueOutcomes(HostCluster cluster) {
-    try (var reader = appClient(cluster).connect();
-        var writer = appClient(cluster).timeout(Duration.ofSeconds(1)).connect()) {
+  private void assertThatABurstHasTrueOutcomes() {
+    try (var reader = appClient().connect();
+        var writer = appClient().timeout(Duration.ofSeconds(1)).connect()) {
       var puts = new HashMap<String, CompletableFuture<?>>();
       for (int i = 0; i < 10_000; i++) {
         puts.put("burst/" + i, writer.raw().async().put("burst/" + i, "v"));
@@ -107,10 +111,10 @@ final class DocumentedStartIT {
     }
   }
 
-  private ExternalProgram startBank(HostCluster cluster) {
+  private ExternalProgram startBank() {
     return workstation.start(
         file("bank"),
-        "-pd=" + cluster.pdLeader().address(),
+        "-pd=" + cluster.awaitPdLeader().address(),
         "-duration=1h",
         GoExamples.BANK_PAUSE,
         "-ca=" + cert("ca.pem"),
@@ -120,8 +124,8 @@ final class DocumentedStartIT {
 
   /// Returns the response to a request that a follower forwards on its open connection to the
   /// leader, which has just fallen silent.
-  private CompletableFuture<?> isolatePdLeaderDuringARequest(HostCluster cluster, HttpClient http) {
-    var leader = cluster.pdLeader();
+  private CompletableFuture<?> isolatePdLeaderDuringARequest(HttpClient http) {
+    var leader = cluster.awaitPdLeader();
     var follower =
         cluster.pds().stream().filter(pd -> !pd.equals(leader)).findFirst().orElseThrow();
     var request =
@@ -129,14 +133,11 @@ final class DocumentedStartIT {
             .timeout(RealCluster.DEADLINE)
             .build();
     http.sendAsync(request, BodyHandlers.discarding()).join();
-    network.isolate(cluster.host(leader));
+    network.isolate(network.hostOf(leader));
     return http.sendAsync(request, BodyHandlers.discarding());
   }
 
-  private HostCluster documentedCluster(SSLContext tls) throws IOException {
-    var pds = new ArrayList<Member>();
-    var stores = new ArrayList<Member>();
-    var hosts = new HashMap<Member, Host>();
+  private void addDocumentedServers() throws IOException {
     var starts = block("cairn pd").lines().toList();
     for (var node : nodes) {
       shell(node, block("cat >"));
@@ -144,12 +145,19 @@ final class DocumentedStartIT {
       var store = node.cairn(node.name() + "-store", arguments(node, starts.getLast()));
       var at = node.ipv4() + ":";
       var dir = network.home().resolve(node.name());
-      pds.add(new Member(pd, at + 2379, at + 2379, at + 2380, dir.resolve("pd")));
-      stores.add(new Member(store, at + 20160, at + 20180, at + 20160, dir.resolve("store")));
-      hosts.put(pds.getLast(), node);
-      hosts.put(stores.getLast(), node);
+      cluster.add(
+          new Member(
+              pd, at + 2379, at + 2379, at + 2379, at + 2380, dir.resolve("pd"), cluster.caller()));
+      cluster.add(
+          new Member(
+              store,
+              at + 20160,
+              at + 20160,
+              at + 20180,
+              at + 20160,
+              dir.resolve("store"),
+              cluster.caller()));
     }
-    return new HostCluster(pds, stores, hosts, tls);
   }
 
   /// Runs `cairn` commands, which must succeed, on the workstation and returns their outputs.
@@ -209,25 +217,20 @@ final class DocumentedStartIT {
     return network.home().resolve(name).toString();
   }
 
+  private TlsConfig files(String name) {
+    return new TlsConfig(cert("ca.pem"), cert(name + ".pem"), cert(name + ".key"), List.of());
+  }
+
   private String cert(String name) {
     return file("certs/" + name);
   }
 
-  private static Member regionLeader(HostCluster cluster) {
-    var address =
+  private Member regionLeader() {
+    var pd = cluster.pdView();
+    return cluster.storeAt(
         RealCluster.awaiting("a Region leader")
             .until(
-                () ->
-                    cluster
-                        .askPd("/regions")
-                        .map(all -> all.at("/regions/0/leader/store_id").asLong())
-                        .flatMap(id -> cluster.askPd("/store/" + id))
-                        .map(store -> store.at("/store/address").asText())
-                        .orElse(""),
-                found -> !found.isEmpty());
-    return cluster.stores().stream()
-        .filter(store -> store.address().equals(address))
-        .findFirst()
-        .orElseThrow();
+                () -> pd.storeAddress(pd.region(ByteString.EMPTY).getLeader().getStoreId()),
+                address -> !address.isEmpty()));
   }
 }

@@ -2,6 +2,7 @@ package dev.cairn.it.hosts;
 
 import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.ExternalProgram;
+import dev.cairn.it.cluster.Member;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /// One host of a [Network], with an IPv4 address, an IPv6 address and a name.
 public final class Host {
   static final String DOMAIN = "cairn.test";
-  static final int LOG_LINES = 60;
+  private static final int LOG_LINES = 60;
 
   private final String name;
   private final Subnet subnet;
@@ -59,18 +60,16 @@ public final class Host {
   }
 
   /// A `cairn` command line on this host, not started yet. Closing the network kills it.
-  public CairnProcess cairn(String processName, List<String> arguments) {
-    return cairn(processName, List.of("-Xmx256m"), arguments);
-  }
-
-  /// The same with custom JVM options.
-  public synchronized CairnProcess cairn(
-      String processName, List<String> jvmOptions, List<String> arguments) {
+  public synchronized CairnProcess cairn(String processName, List<String> arguments) {
     var log = home.resolve(processName + ".log");
-    var process = new CairnProcess(processName, log, jvmOptions, arguments);
+    var process = new CairnProcess(processName, log, arguments);
     process.launchWith(namespace().enter(List.of()));
     processes.add(process);
     return process;
+  }
+
+  synchronized boolean runs(Member member) {
+    return processes.contains(member.process());
   }
 
   /// A launcher for [CairnProcess#launchWith] that runs on this host, in `dir`.

@@ -3,8 +3,11 @@ package dev.cairn.it.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.it.cluster.CairnProcess;
+import dev.cairn.it.cluster.Caller;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.net.tls.TlsConfig;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -60,7 +63,9 @@ final class LatePdIT {
     var dataDir = network.home().resolve(host.name());
     var line = new ArrayList<>(List.of("store", "--pd", PD, "--data-dir", dataDir.toString()));
     line.addAll(List.of("--addr", address, "--status-addr", status, "--set", "pd.call-timeout=1s"));
-    return new Member(host.cairn(host.name(), line), address, status, address, dataDir);
+    var caller = new Caller(TlsConfig.NONE, () -> List.of(PD), Duration.ofSeconds(60));
+    return new Member(
+        host.cairn(host.name(), line), address, address, status, address, dataDir, caller);
   }
 
   private static void awaitLines(CairnProcess process, String text, int count) {

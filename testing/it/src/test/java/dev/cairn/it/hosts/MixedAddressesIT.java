@@ -4,11 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.Member;
-import dev.cairn.it.cluster.Openssl;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.it.hosts.HostClusterBuilder.Addressing;
-import java.util.ArrayList;
+import dev.cairn.it.hosts.HostPlacement.Addressing;
 import java.util.List;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,21 +22,18 @@ final class MixedAddressesIT {
   private static final List<Addressing> ADDRESSING =
       List.of(Addressing.NAME, Addressing.IPV6, Addressing.IPV4);
 
-  private static Openssl authority;
-  private static HostCluster cluster;
+  @AutoClose private static RealCluster cluster;
   private static Host client;
   private static int commands;
 
   @BeforeAll
   static void start() {
-    authority = HOSTS.network().certificateAuthority();
-    authority.issue("client", "client");
+    var hosts =
+        new HostPlacement(
+            HOSTS.network(), name -> ADDRESSING.get(name.charAt(name.length() - 1) - '1'));
     cluster =
-        HostCluster.on(HOSTS.network())
-            .mutualTlsPerHost(authority)
-            .addressing(name -> ADDRESSING.get(name.charAt(name.length() - 1) - '1'))
-            .build();
-    cluster.start();
+        RealCluster.withStores(3).pds(3).tls("client").on(hosts.withCertificatePerHost()).start();
+    cluster.awaitReady();
     client = HOSTS.network().addHost("client");
   }
 
@@ -57,7 +53,7 @@ final class MixedAddressesIT {
   }
 
   private static void assertCommandsReachPdAndTheStores() {
-    var byName = cluster.host(cluster.pds().get(0)).dnsName() + ":2379";
+    var byName = HOSTS.network().hostOf(cluster.pds().get(0)).dnsName() + ":2379";
     var byIpv6 = cluster.pds().get(1).address();
     succeed(byIpv6, "raw", "put", "key", "over IPv6");
     assertThat(succeed(byName, "raw", "get", "key")).contains("over IPv6");
@@ -72,8 +68,8 @@ final class MixedAddressesIT {
     makeLeader(movingPd);
     awaitAllReadyOnTheDashboardOf(stayingPd);
 
-    HOSTS.network().moveToNewAddress(cluster.host(movingPd));
-    HOSTS.network().moveToNewAddress(cluster.host(cluster.stores().getFirst()));
+    HOSTS.network().moveToNewAddress(HOSTS.network().hostOf(movingPd));
+    HOSTS.network().moveToNewAddress(HOSTS.network().hostOf(cluster.stores().getFirst()));
     // The remaining members of both Raft groups now need those that moved.
     cluster.pds().get(1).process().kill();
     cluster.stores().get(1).process().kill();
@@ -89,8 +85,8 @@ final class MixedAddressesIT {
     RealCluster.awaiting(pd.name() + " leads")
         .until(
             () -> {
-              var _ = cluster.post(asked, "/pd/api/v1/leader/transfer/" + pd.name());
-              return cluster.get(asked, "/pd/api/v1/leader");
+              var _ = asked.post("/pd/api/v1/leader/transfer/" + pd.name(), "");
+              return asked.get("/pd/api/v1/leader");
             },
             leader ->
                 leader.status() == 200 && leader.json().path("name").asText().equals(pd.name()));
@@ -99,7 +95,7 @@ final class MixedAddressesIT {
   private static void awaitAllReadyOnTheDashboardOf(Member pd) {
     RealCluster.awaiting("the dashboard of " + pd.name() + " shows all servers ready")
         .untilAsserted(() -> {
-          var topology = cluster.get(pd, "/dashboard/api/topology");
+          var topology = pd.get("/dashboard/api/topology");
           assertThat(topology.status()).as(topology.body()).isEqualTo(200);
           assertThat(topology.json().findValues("readiness"))
               .hasSize(cluster.members().size())
@@ -108,11 +104,8 @@ final class MixedAddressesIT {
   }
 
   private static String succeed(String pd, String... arguments) {
-    var line = new ArrayList<>(List.of(arguments));
-    line.addAll(List.of("--pd", pd, "--timeout", "" + RealCluster.DEADLINE.toSeconds()));
-    line.addAll(List.of("--ca-path", authority.file("ca.pem")));
-    line.addAll(List.of("--cert-path", authority.file("client.pem")));
-    line.addAll(List.of("--key-path", authority.file("client.key")));
+    var line = cluster.as("client").through(pd).line(arguments);
+    line.add("--timeout=" + RealCluster.DEADLINE.toSeconds());
     CairnProcess command = client.cairn("command-" + ++commands, line);
     command.start();
     assertThat(command.awaitExit(RealCluster.DEADLINE)).as(command.output()).isZero();

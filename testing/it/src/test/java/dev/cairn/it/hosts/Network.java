@@ -161,6 +161,11 @@ public final class Network implements AutoCloseable {
     return List.copyOf(hosts);
   }
 
+  /// The host that the server runs on.
+  public Host hostOf(Member member) {
+    return hosts().stream().filter(host -> host.runs(member)).findFirst().orElseThrow();
+  }
+
   /// This JVM, as an end point for faults.
   public Host testJvm() {
     return testJvm;

@@ -3,14 +3,9 @@ package dev.cairn.it.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.cairn.http.HttpApiConfig;
-import dev.cairn.http.HttpApiServer;
-import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.ExternalProgram;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.net.channel.HostPort;
-import dev.cairn.net.tls.Tls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,11 +15,9 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /// The programs of `clients/examples/http`, and the examples of the manual.
 final class HttpBankIT {
-  @TempDir private Path home;
 
   @BeforeAll
   static void needsThePrograms() {
@@ -34,24 +27,25 @@ final class HttpBankIT {
   }
 
   @Test
-  void theBankAndItsWatchSurviveTheLossOfAStoreAndOfAnHttpServer() throws IOException {
-    var address = ProxiedCluster.freeAddress();
-    try (var cluster = new ProxiedCluster(home);
+  void theBankAndItsWatchSurviveTheLossOfAStoreAndOfAnHttpServer() {
+    var address = RealCluster.freeAddress();
+    try (var servers = HttpFixture.options(3).start();
         var first =
             new CairnProcess(
                 "http",
-                home.resolve("http.log"),
-                cluster.line("http", "http", "--addr=" + address, "--keyspace=DEFAULT"));
-        var second = cluster.httpServer("http")) {
-      cluster.start(3);
+                servers.home().resolve("http.log"),
+                servers
+                    .as("http")
+                    .line("http", "--addr=" + address, "--keyspace=DEFAULT", "--timeout=60s"));
+        var second = new HttpFixture(servers).httpServer("http")) {
       first.start();
       var urls = List.of("https://" + address, second.start());
       first.awaitReady(RealCluster.DEADLINE, () -> first.output().contains("serving https"));
-      try (var python = bank(cluster, "python3", "bank.py", urls);
-          var node = bank(cluster, "node", "bank.mjs", urls)) {
+      try (var python = bank(servers, "python3", "bank.py", urls);
+          var node = bank(servers, "node", "bank.mjs", urls)) {
         var banks = List.of(python, node);
         awaitTransfers(banks);
-        leaderOfTheBank(cluster).kill();
+        leaderOfTheBank(servers).kill();
         // Its requests and watches are waiting for the new leader.
         first.kill();
         awaitTransfers(banks);
@@ -64,29 +58,34 @@ final class HttpBankIT {
     }
   }
 
-  private static CairnProcess leaderOfTheBank(ProxiedCluster cluster) {
+  private static CairnProcess leaderOfTheBank(RealCluster cluster) {
     var leader =
         RealCluster.awaiting("the leader")
             .until(
                 () ->
-                    cluster.get("region/key/x%00%00%00bank").json().at("/leader/store_id").asLong(),
+                    cluster
+                        .pd()
+                        .get("/pd/api/v1/region/key/x%00%00%00bank")
+                        .json()
+                        .at("/leader/store_id")
+                        .asLong(),
                 id -> id != 0);
-    return cluster.stores.get(cluster.get("store/" + leader).json().at("/store/address").asText());
+    return cluster.storeAt(cluster.pdView().storeAddress(leader)).process();
   }
 
   private static ExternalProgram bank(
-      ProxiedCluster cluster, String program, String file, List<String> urls) {
+      RealCluster cluster, String program, String file, List<String> urls) {
     var builder =
         new ProcessBuilder(
             program, Path.of("../../clients/examples/http", file).toAbsolutePath().toString());
     builder.command().addAll(urls);
-    var authority = cluster.authority.file("ca.pem");
+    var authority = cluster.authority().file("ca.pem");
     builder
         .environment()
         .putAll(
             Map.of(
                 "CAIRN_TOKEN",
-                cluster.createToken("inside"),
+                new HttpFixture(cluster).createToken("inside"),
                 "SSL_CERT_FILE",
                 authority,
                 "NODE_EXTRA_CA_CERTS",
@@ -122,18 +121,8 @@ final class HttpBankIT {
             .results()
             .toList();
     assertThat(examples).hasSameSizeAs(programs.keySet());
-    try (var cluster = new RealCluster(1).inProcess();
-        var server =
-            new HttpApiServer(
-                new HttpApiConfig(
-                    new HostPort("127.0.0.1", 0),
-                    List.of(cluster.pdAddresses()),
-                    Tls.NONE,
-                    _ -> CairnClients.patient(cluster.pdAddresses()),
-                    "",
-                    RealCluster.DEADLINE,
-                    RealCluster.DEADLINE))) {
-      cluster.start();
+    try (var cluster = RealCluster.withStores(1).inProcess().start();
+        var server = cluster.caller().httpServer("", cluster::cairnClient)) {
       var url = server.start();
       for (var example : examples) {
         var line = new ArrayList<>(programs.get(example.group(1)));

@@ -11,12 +11,10 @@ import com.google.common.io.Closer;
 import dev.cairn.http.HttpApiServer;
 import dev.cairn.http.route.Route;
 import dev.cairn.http.wire.RequestMemory;
-import dev.cairn.it.cluster.Command;
+import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.net.placement.AccessTokens;
 import dev.cairn.net.placement.EtcdDirectory;
-import dev.cairn.net.tls.Tls;
-import dev.cairn.net.tls.TlsConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -27,41 +25,47 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /// Callers of the HTTP API have exactly their own rights. The keyspace `other` has the id 1.
 final class HttpRolesIT {
-  @TempDir private static Path home;
-  private static ProxiedCluster cluster;
-  private static HttpApiServer server;
+  @RegisterExtension
+  static final ClusterExtension CLUSTER = new ClusterExtension(HttpFixture.options(1));
+
+  private static HttpFixture cluster;
+  @AutoClose private static HttpApiServer server;
   private static String url;
   private static JsonNode paths;
   private static List<String> denialsAtStart;
 
   private record User(HttpClient http, String token) implements AutoCloseable {
     static User withCertificate(String name) {
-      if (!Files.exists(home.resolve(name + ".pem"))) {
-        cluster.authority.issue(name, name);
+      if (!Files.exists(cluster.servers().home().resolve(name + ".pem"))) {
+        cluster.servers().authority().issue(name, name);
       }
       return new User(
-          HttpClient.newBuilder().sslContext(cluster.authority.sslContext(name)).build(), "");
+          HttpClient.newBuilder()
+              .sslContext(cluster.servers().authority().sslContext(name))
+              .build(),
+          "");
     }
 
     static User withToken(String token) {
-      var tls = Tls.once(new TlsConfig(cluster.authority.file("ca.pem"), "", "", List.of()));
-      return new User(HttpClient.newBuilder().sslContext(tls.forHttp()).build(), token);
+
+      return new User(
+          HttpClient.newBuilder().sslContext(cluster.servers().authority().sslContext("")).build(),
+          token);
     }
 
     /// A GET if the body is empty.
@@ -87,8 +91,7 @@ final class HttpRolesIT {
 
   @BeforeAll
   static void start() throws IOException {
-    cluster = new ProxiedCluster(home);
-    cluster.start(1);
+    cluster = new HttpFixture(CLUSTER.cluster());
     cluster.admin("ctl", "keyspace", "create", "other");
     server = cluster.httpServer("http");
     url = server.start();
@@ -97,14 +100,6 @@ final class HttpRolesIT {
       assertThat(anonymous.text("/ready", "")).isEqualTo("{}");
     }
     denialsAtStart = cluster.denials();
-  }
-
-  @AfterAll
-  static void stop() {
-    try (var _ = cluster;
-        var _ = server) {
-      url = null;
-    }
   }
 
   @ParameterizedTest
@@ -241,7 +236,7 @@ final class HttpRolesIT {
     assertThat(cluster.admin("token", "list"))
         .containsPattern(id + " +writer +never +\\S+Z +admin +[0-9a-f]{16}")
         .doesNotContain(token);
-    assertThat(Command.cairn(cluster.line("http", "token", "create", "admin")).code()).isOne();
+    assertThat(cluster.run("http", "token", "create", "admin").code()).isOne();
     try (var user = User.withToken(token)) {
       var watch = user.send("/v1/watch", "");
       assertThat(watch.statusCode()).isEqualTo(200);
@@ -249,7 +244,7 @@ final class HttpRolesIT {
       assertThat(user.send("/v1/raw/scan", "{}").statusCode()).isEqualTo(401);
       assertThat(watch.body().limit(1_000)).anyMatch(line -> line.contains("unauthenticated"));
     }
-    assertThat(Command.cairn(cluster.line("admin", "token", "revoke", id)).code()).isOne();
+    assertThat(cluster.run("admin", "token", "revoke", id).code()).isOne();
   }
 
   @Test
@@ -273,7 +268,7 @@ final class HttpRolesIT {
   void aServerThatIgnoresExpiryFindsOnlyTheTokensWithoutOne() {
     var lasting = AccessTokens.id(cluster.createToken("writer"));
     var expiring = AccessTokens.id(cluster.createToken("writer", "--ttl=1d"));
-    try (var admin = cluster.connect("admin")) {
+    try (var admin = cluster.servers().as("admin").connect(RealCluster.DEADLINE)) {
       // Release 0.4 looks a token up in this way.
       var released = new EtcdDirectory(admin.pd(), "/cairn-tokens/");
       assertThat(released.find(lasting)).containsExactly(Map.entry(lasting, "writer"));
@@ -288,10 +283,10 @@ final class HttpRolesIT {
 
   @Test
   void aRevokedCertificateLosesItsWatch() {
-    cluster.authority.issue("leaked", "writer");
+    cluster.servers().authority().issue("leaked", "writer");
     try (var user = User.withCertificate("leaked")) {
       var watch = user.send("/v1/watch", "");
-      cluster.admin("cert", "revoke", cluster.authority.file("leaked.pem"));
+      cluster.admin("cert", "revoke", cluster.servers().authority().file("leaked.pem"));
       assertThatThrownBy(() -> watch.body().limit(1_000).toList())
           .isInstanceOf(UncheckedIOException.class);
       assertThatThrownBy(() -> user.send("/v1/raw/scan", "{}"))
@@ -317,7 +312,7 @@ final class HttpRolesIT {
     try (var privileged = cluster.httpServer("admin")) {
       assertThatThrownBy(privileged::start).hasMessageContaining("requires the proxy role");
     }
-    try (var own = cluster.client("http").keyspace("DEFAULT").connect()) {
+    try (var own = cluster.servers().as("http").client().keyspace("DEFAULT").connect()) {
       assertThatThrownBy(() -> own.raw().get("a"))
           .hasMessageContaining("permission denied for 'http'");
     }

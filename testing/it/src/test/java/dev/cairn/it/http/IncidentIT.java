@@ -6,54 +6,44 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.client.error.RejectedException;
-import dev.cairn.it.cluster.Command;
+import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.ExternalProgram;
 import dev.cairn.it.cluster.GoExamples;
 import dev.cairn.it.cluster.Http;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.tools.io.PdHttpClient;
-import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Follows docs/operate/incidents.md on a cluster with TLS and roles.
 final class IncidentIT {
   private static final String BLOCKED = "an administrator has blocked the client";
   private static final Duration PAUSE = Duration.ofMillis(50);
 
-  @TempDir private static Path home;
-  private static ProxiedCluster cluster;
+  @RegisterExtension
+  static final ClusterExtension CLUSTER =
+      new ClusterExtension(
+          HttpFixture.options(1, "viewer", "reader", "writer", "inside", "mixed", "app"));
 
-  @BeforeAll
-  static void start() throws IOException {
-    cluster = new ProxiedCluster(home);
-    List.of("viewer", "reader", "writer", "inside", "mixed", "app")
-        .forEach(name -> cluster.authority.issue(name, name));
-    cluster.start(1);
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
+  private final HttpFixture cluster = new HttpFixture(CLUSTER.cluster());
+  private final Path home = CLUSTER.cluster().home();
 
   /// Waits for a row in one table of `cairn ctl clients`.
-  private static JsonNode awaitRow(String table, Predicate<JsonNode> isWanted) {
+  private JsonNode awaitRow(String table, Predicate<JsonNode> isWanted) {
     return awaiting("a row in " + table)
         .pollInterval(Duration.ofMillis(500))
         .until(
             () ->
-                PdHttpClient.parse(run("viewer", "ctl", "clients", "--json").checkedOutput())
+                PdHttpClient.parse(
+                        cluster.run("viewer", "ctl", "clients", "--json").checkedOutput())
                     .path(table)
                     .valueStream()
                     .filter(isWanted)
@@ -62,14 +52,10 @@ final class IncidentIT {
         .orElseThrow();
   }
 
-  private static void awaitLoad(String client, String measure) {
+  private void awaitLoad(String client, String measure) {
     awaitRow(
         "load",
         row -> row.path("client").asText().equals(client) && row.path(measure).asDouble() > 0);
-  }
-
-  private static Command run(String name, String... arguments) {
-    return Command.cairn(cluster.line(name, arguments));
   }
 
   private static CompletableFuture<Void> inBackground(Runnable work) {
@@ -80,8 +66,10 @@ final class IncidentIT {
   void aLockOfClientGoDegradesTheClusterUntilItsTransactionIsAborted() {
     GoExamples.build(Path.of("src/test/go/holder.go").toAbsolutePath().toString(), home);
     var program = home.resolve("holder").toString();
-    try (var holder = ExternalProgram.start(program, cluster.pd, home.toString(), "writer");
-        var victim = cluster.client("admin").connect()) {
+    try (var holder =
+            ExternalProgram.start(
+                program, cluster.servers().pdAddresses(), home.toString(), "writer");
+        var victim = cluster.servers().as("admin").client().connect()) {
       holder.send("order/1\n");
       holder.awaitOutput("order/1 is locked");
       var write =
@@ -90,13 +78,14 @@ final class IncidentIT {
 
       var lock = awaitRow("locks", row -> row.path("blockingMillis").asLong() >= 15_000);
       var transaction = lock.path("transaction").asText();
-      var status = run("viewer", "status");
+      var status = cluster.run("viewer", "status");
       assertThat(status.code()).isEqualTo(1);
       assertThat(status.output())
           .contains("degraded", "Transaction " + transaction + " of the client 'writer'");
       assertThat(cluster.admin("ctl", "clients"))
           .containsPattern(transaction + " +writer +\\d+s +\\S+order/1 +\\d+s +\\d+ +admin");
-      assertThat(run("viewer", "ctl", "abort", transaction).output()).contains("permission denied");
+      assertThat(cluster.run("viewer", "ctl", "abort", transaction).output())
+          .contains("permission denied");
       assertThat(write).isNotDone();
 
       assertThat(cluster.admin("ctl", "abort", transaction)).contains("is aborted");
@@ -104,10 +93,10 @@ final class IncidentIT {
       holder.send("commit\n");
       holder.awaitOutput("was aborted by an administrator");
       assertThat(victim.txn().snapshot().get("order/1")).contains("ok");
-      assertThat(run("admin", "ctl", "abort", transaction).output())
+      assertThat(cluster.run("admin", "ctl", "abort", transaction).output())
           .contains("nothing was aborted");
       awaiting("the warning is gone")
-          .until(() -> !run("viewer", "status").output().contains("blocking others"));
+          .until(() -> !cluster.run("viewer", "status").output().contains("blocking others"));
 
       cluster.admin("ctl", "block", "writer");
       holder.send("order/2\n");
@@ -116,11 +105,10 @@ final class IncidentIT {
     }
   }
 
-  private static void awaitAudit(String route) {
+  private void awaitAudit(String route) {
     awaiting("the audit log has " + route)
         .until(() ->
-            cluster
-                .storeAudit()
+            Files.readString(cluster.servers().stores().getFirst().auditLog())
                 .lines()
                 .map(PdHttpClient::parse)
                 .anyMatch(line ->
@@ -130,7 +118,7 @@ final class IncidentIT {
 
   @Test
   void theWritersOfAHotKeyAreFoundAndBlocked() {
-    try (var client = cluster.client("inside").connect()) {
+    try (var client = cluster.servers().as("inside").client().connect()) {
       var writers = new ArrayList<CompletableFuture<Void>>();
       for (int i = 0; i < 3; i++) {
         writers.add(
@@ -148,7 +136,8 @@ final class IncidentIT {
       var key = awaitRow("contended", row -> row.at("/key/text").asText().endsWith("counter"));
       assertThat(key.path("clients")).map(JsonNode::asText).containsExactly("inside");
 
-      assertThat(run("viewer", "ctl", "block", "inside").output()).contains("permission denied");
+      assertThat(cluster.run("viewer", "ctl", "block", "inside").output())
+          .contains("permission denied");
       cluster.admin("ctl", "block", "inside");
       writers.forEach(writer -> assertThatThrownBy(writer::join).hasMessageContaining(BLOCKED));
       assertThatThrownBy(() -> client.raw().put("raw", "1"))
@@ -165,14 +154,15 @@ final class IncidentIT {
   @Test
   void aWriterMayDeleteAPrefixAndAnAdminMayUndoThat() {
     cluster.admin("txn", "put", "old/1", "v");
-    var deletion = run("mixed", "txn", "delete", "--prefix", "old/");
+    var deletion = cluster.run("mixed", "txn", "delete", "--prefix", "old/");
     assertThat(deletion.output()).contains("permission denied");
     var time =
-        run("app", "txn", "delete", "--prefix", "old/")
+        cluster
+            .run("app", "txn", "delete", "--prefix", "old/")
             .checkedOutput()
             .replaceAll("(?s).*--at (\\d+).*", "$1");
 
-    assertThat(run("app", "undo", "--prefix", "old/", "--yes", "--at", time).output())
+    assertThat(cluster.run("app", "undo", "--prefix", "old/", "--yes", "--at", time).output())
         .contains("permission denied");
     cluster.admin("undo", "--prefix", "old/", "--yes", "--at", time);
     assertThat(cluster.admin("txn", "get", "old/1")).startsWith("v");
@@ -182,11 +172,7 @@ final class IncidentIT {
   void aScannerBehindTheHttpServerIsFoundAndBlocked() {
     cluster.admin("txn", "put", "item/1", "v");
     try (var server = cluster.httpServer("http");
-        var http =
-            new Http(
-                cluster.authority.sslContext("reader"),
-                RealCluster.DEADLINE,
-                RealCluster.DEADLINE)) {
+        var http = cluster.servers().as("reader").http(RealCluster.DEADLINE)) {
       var url = server.start() + "/v1/txn/scan";
       var scans =
           inBackground(() -> {

@@ -2,9 +2,7 @@ package dev.cairn.it.limits;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.it.cluster.StandalonePd;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,19 +12,16 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.io.TempDir;
 
 @EnabledOnOs(OS.LINUX)
 final class BackgroundThreadsIT {
   private static final int NICE_FIELD = 16;
 
   @Test
-  void onlyTheOptimizingCompilerAndCompactionsHaveALowerPriority(@TempDir Path home) {
-    try (var pd = new StandalonePd();
-        var store =
-            Member.store(home, "store", pd.address(), List.of())
-                .withJvm(List.of("-XX:TieredStopAtLevel=4"))
-                .process()) {
+  void onlyTheOptimizingCompilerAndCompactionsHaveALowerPriority() {
+    try (var cluster = RealCluster.withStores(0).start();
+        var store = cluster.newStore("store").process()) {
+      store.useJvmOptions(List.of("-XX:TieredStopAtLevel=4"));
       store.start();
       RealCluster.awaiting("lower priorities")
           .untilAsserted(() ->

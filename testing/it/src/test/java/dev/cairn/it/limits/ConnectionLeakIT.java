@@ -34,7 +34,7 @@ final class ConnectionLeakIT {
   private static final int DESCRIPTORS = 768;
 
   private final RealCluster cluster =
-      new RealCluster(3).inProcess(all -> all.stores().subList(1, 3));
+      RealCluster.withStores(3).inProcess(all -> all.stores().subList(1, 3)).build();
   private final EventLoops eventLoops = EventLoops.open("leak", 1);
   private final ChannelPool leaked =
       new ChannelPool(eventLoops, SystemEnv.create().loops(), ChannelPool.Config.DEFAULT);

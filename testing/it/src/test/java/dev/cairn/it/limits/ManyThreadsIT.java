@@ -31,12 +31,12 @@ final class ManyThreadsIT {
               "raftstore.apply-pool-size",
               "readpool.max-thread-count",
               "rocksdb.max-background-jobs")
-          .flatMap(key -> Stream.of("--set", key + "=8"))
+          .map(key -> key + "=8")
           .toList();
 
   @RegisterExtension
   static final ClusterExtension CLUSTER =
-      new ClusterExtension(() -> new RealCluster(3, EIGHT_THREADS).inProcess());
+      new ClusterExtension(RealCluster.withStores(3).storeSettings(_ -> EIGHT_THREADS).inProcess());
 
   private static final int THREADS = 8;
   private static final int ROUNDS = TestSize.of(2, 4);

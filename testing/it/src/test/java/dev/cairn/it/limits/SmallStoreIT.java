@@ -5,9 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.cairn.base.config.ByteSize;
 import dev.cairn.it.cluster.CairnProcess;
-import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.it.cluster.StandalonePd;
 import dev.cairn.server.memory.JvmMemory;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +16,6 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
-import org.junit.jupiter.api.io.TempDir;
 
 /// A store limited to 1 GiB stays alive and below the limit under overload: it rejects what does
 /// not fit, and serves again afterwards.
@@ -28,32 +25,33 @@ final class SmallStoreIT {
   private static final Path PROC = Path.of("/proc");
   private static final Duration LOAD_TIMEOUT = Duration.ofMinutes(5);
 
-  @TempDir Path home;
-
   @Test
   void aStoreWithOneGibibyteStaysBelowItUnderAnyLoad(TestReporter reporter) throws IOException {
     assumeTrue(Files.isDirectory(PROC), "no /proc to read a process's peak memory from");
-    try (var pd = new StandalonePd()) {
+    try (var cluster = RealCluster.withStores(0).start()) {
       // The JVM options that the launcher derives from this limit.
       var memory = JvmMemory.of(ByteSize.ofGib(1));
       var options = new ArrayList<>(memory.options());
       options.addAll(memory.serialCollectorOptions());
       options.add("-XX:+UseTransparentHugePages");
-      var store =
-          Member.store(home, "store", pd.address(), List.of("--set", "memory-usage-limit=1GiB"))
-              .withJvm(options);
-      try (var process = store.process()) {
+      try (var process = cluster.newStore("store", "--set=memory-usage-limit=1GiB").process()) {
+        process.useJvmOptions(options);
         process.start();
-        var view = pd.view();
+        var view = cluster.pdView();
         RealCluster.awaiting("a leader")
             .until(() ->
                 view.regions().stream().anyMatch(region -> region.getLeader().getStoreId() != 0));
 
-        assertThat(load(pd, "small", "--callers=256")).isZero();
+        assertThat(load(cluster, "small", "--callers=256")).isZero();
         load(
-            pd, "large", "--callers=200", "--connections=20", "--value-size=1048576", "--keys=200");
+            cluster,
+            "large",
+            "--callers=200",
+            "--connections=20",
+            "--value-size=1048576",
+            "--keys=200");
         load(
-            pd,
+            cluster,
             "large-gets",
             "--callers=300",
             "--connections=50",
@@ -61,7 +59,7 @@ final class SmallStoreIT {
             "--value-size=1048576",
             "--keys=200");
 
-        assertThat(load(pd, "small-again", "--callers=256")).as("served again").isZero();
+        assertThat(load(cluster, "small-again", "--callers=256")).as("served again").isZero();
         assertThat(process.isAlive()).as(process.logTail(60)).isTrue();
         long peak = peakKib(process);
         reporter.publishEntry("highest VmRSS", peak / 1024 + " MiB");
@@ -70,11 +68,12 @@ final class SmallStoreIT {
     }
   }
 
-  private int load(StandalonePd pd, String name, String... more) {
-    var arguments = new ArrayList<>(List.of("bench", "raw", "--pd", pd.address(), "--quiet"));
+  private static int load(RealCluster cluster, String name, String... more) {
+    var arguments =
+        new ArrayList<>(List.of("bench", "raw", "--pd", cluster.pdAddresses(), "--quiet"));
     arguments.addAll(List.of("--warm-up=1s", "--duration=8s"));
     arguments.addAll(List.of(more));
-    var log = home.resolve(name + ".log");
+    var log = cluster.home().resolve(name + ".log");
     try (var bench = new CairnProcess(name, log, List.of("-Xmx1g"), arguments)) {
       bench.start();
       return bench.awaitExit(LOAD_TIMEOUT);

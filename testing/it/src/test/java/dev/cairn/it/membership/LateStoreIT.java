@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.it.cluster.ClusterExtension;
-import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.cluster.Replica;
 import dev.cairn.it.load.Corpus;
@@ -12,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import kvproto.metapb.PeerRole;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -29,8 +27,8 @@ final class LateStoreIT {
     var cluster = CLUSTER.cluster();
     var pd = cluster.pd();
     var first = cluster.stores().getFirst();
-    var second = Member.store(cluster.home(), "second", pd.address(), List.of());
-    var late = Member.store(cluster.home(), "late", pd.address(), List.of());
+    var second = cluster.newStore("second");
+    var late = cluster.newStore("late");
     second.process().runInProcess();
     late.process().runInProcess();
     try (var secondProcess = second.process();

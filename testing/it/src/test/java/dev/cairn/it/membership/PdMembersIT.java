@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class PdMembersIT {
   @RegisterExtension
   static final ClusterExtension CLUSTER =
-      new ClusterExtension(() -> RealCluster.withPds(3, 3).inProcess(RealCluster::stores));
+      new ClusterExtension(RealCluster.withStores(3).pds(3).inProcess(RealCluster::stores));
 
   /// Generous; the actual pause is reported.
   private static final Duration PAUSE_MAX = Duration.ofSeconds(20);
@@ -39,7 +39,7 @@ final class PdMembersIT {
       for (int i = 4; i <= 6; i++) {
         var joining = cluster.joinPd("pd-" + i);
         awaitVoter(joining);
-        var leader = RealCluster.retrying("a PD leader", cluster::pdLeader);
+        var leader = cluster.awaitPdLeader();
         var leaving = first.contains(leader) ? leader : anyOf(first);
         remove(leaving);
         timestamps.check();
@@ -98,7 +98,7 @@ final class PdMembersIT {
     // Any PD accepts the request, but rejects it while there is no leader or the target lags.
     RealCluster.awaiting("all PDs are ready")
         .until(() -> cluster.pds().stream().allMatch(pd -> pd.status("/ready?level=full") == 200));
-    var before = RealCluster.retrying("a PD leader", cluster::pdLeader);
+    var before = cluster.awaitPdLeader();
     var target = cluster.pds().stream().filter(pd -> !pd.equals(before)).findFirst().orElseThrow();
     var etcdctl = new Etcdctl(before.address());
     var line =

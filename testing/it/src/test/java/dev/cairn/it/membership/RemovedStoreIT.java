@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import kvproto.metapb.Store;
 import kvproto.metapb.StoreState;
 import kvproto.pdpb.GetStoreRequest;
 import org.junit.jupiter.api.BeforeAll;
@@ -26,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class RemovedStoreIT {
   @RegisterExtension
   static final ClusterExtension CLUSTER =
-      new ClusterExtension(() -> RealCluster.behindProxies(4).inProcess(RealCluster::pds));
+      new ClusterExtension(RealCluster.withStores(4).behindProxies().inProcess(RealCluster::pds));
 
   /// How long connections and log lines must stay absent; `-Dit.quiet=300` for five minutes.
   private static final Duration QUIET = Duration.ofSeconds(Long.getLong("it.quiet", 30));
@@ -58,7 +57,7 @@ final class RemovedStoreIT {
   private static void removeAndVerify(boolean dies, TestReporter reporter) {
     var cluster = CLUSTER.cluster();
     var leaving = last(cluster);
-    long id = idOf(cluster, leaving);
+    long id = cluster.storeId(leaving);
     // Not the official client: it would keep calling the removed store from this process.
     try (var load = load(cluster, leaving)) {
       load.start();
@@ -125,14 +124,6 @@ final class RemovedStoreIT {
 
   private static Member last(RealCluster cluster) {
     return cluster.stores().stream().reduce((_, later) -> later).orElseThrow();
-  }
-
-  private static long idOf(RealCluster cluster, Member member) {
-    return cluster.pdView().stores().stream()
-        .filter(store -> store.getAddress().equals(member.address()))
-        .mapToLong(Store::getId)
-        .findFirst()
-        .orElseThrow();
   }
 
   private static StoreState stateOf(RealCluster cluster, long store) {

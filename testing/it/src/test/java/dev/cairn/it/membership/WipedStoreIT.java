@@ -37,7 +37,7 @@ final class WipedStoreIT {
               .findFirst()
               .orElseThrow();
       for (Member lost : List.of(follower, leader)) {
-        long oldId = storeAt(cluster, lost).getId();
+        long oldId = cluster.storeId(lost);
         lost.process().kill();
         lost.wipe();
         var meanwhile = Corpus.random("while " + lost.name() + " is away/", 12, 1_000);
@@ -93,12 +93,5 @@ final class WipedStoreIT {
                 .isEqualTo(expected);
           }
         });
-  }
-
-  private static Store storeAt(RealCluster cluster, Member member) {
-    return cluster.pdView().stores().stream()
-        .filter(store -> store.getAddress().equals(member.address()))
-        .findFirst()
-        .orElseThrow();
   }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class ReadyIT {
   @RegisterExtension
   static final ClusterExtension CLUSTER =
-      new ClusterExtension(() -> RealCluster.withPds(3, 1).inProcess(RealCluster::pds));
+      new ClusterExtension(RealCluster.withStores(1).pds(3).inProcess(RealCluster::pds));
 
   private static void await(Member member, String path, int status) {
     RealCluster.awaiting(member.name() + " responds to " + path + " with " + status)

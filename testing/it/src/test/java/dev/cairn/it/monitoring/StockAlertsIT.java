@@ -27,13 +27,11 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class StockAlertsIT {
   static final String RULES_PROPERTY = "cairn.stockRules";
 
-  /// So that the free space does not depend on the size of this machine's disk.
-  private static final List<String> CAPACITY = List.of("--capacity", "2GiB");
-
+  /// With a capacity, so that the free space does not depend on the size of this machine's disk.
   @RegisterExtension
   static final ClusterExtension CLUSTER =
       new ClusterExtension(
-          () -> RealCluster.withPds(3, List.of(CAPACITY, CAPACITY, CAPACITY)).inProcess());
+          RealCluster.withStores(3).pds(3).storeFlags("--capacity", "2GiB").inProcess());
 
   private static final Pattern STOCK_RULE = Pattern.compile("(TiKV|TiDB|PD|pd)_.*");
 
@@ -50,8 +48,7 @@ final class StockAlertsIT {
   @Test
   void theGuideListsTheSilentRulesAndTheOthersFollowTheCluster() throws IOException {
     var cluster = CLUSTER.cluster();
-    var full =
-        Member.store(cluster.home(), "full", cluster.pdAddresses(), List.of("--capacity", "1KiB"));
+    var full = cluster.newStore("full", "--capacity", "1KiB");
     try (var prometheus = new Prometheus(config(cluster, full));
         var fullProcess = full.process()) {
       var listed = MigrationGuide.read().silentRules();

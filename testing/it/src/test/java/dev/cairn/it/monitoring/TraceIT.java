@@ -20,7 +20,8 @@ final class TraceIT {
   static final ClusterExtension CLUSTER =
       new ClusterExtension(() -> {
         RECEIVER.start();
-        return new RealCluster(3, List.of("--set", "tracing.otlp-endpoint=" + RECEIVER.endpoint()))
+        return RealCluster.withStores(3)
+            .storeSettings("tracing.otlp-endpoint=" + RECEIVER.endpoint())
             .inProcess();
       });
 
@@ -33,15 +34,7 @@ final class TraceIT {
   void aTransactionIsOneTraceFromTheClientToTheLog() {
     var cluster = CLUSTER.cluster();
     var line =
-        List.of(
-            "txn",
-            "put",
-            "key",
-            "value",
-            "--pd",
-            cluster.pdAddresses(),
-            "--otlp-endpoint",
-            RECEIVER.endpoint());
+        cluster.caller().line("txn", "put", "key", "value", "--otlp-endpoint", RECEIVER.endpoint());
     Command.cairnProcess(cluster.home(), line).assertSuccess();
     RealCluster.awaiting("spans of the client and of the store")
         .untilAsserted(() -> {

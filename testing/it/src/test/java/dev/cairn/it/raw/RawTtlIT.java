@@ -23,12 +23,13 @@ import org.tikv.shade.com.google.protobuf.ByteString;
 
 /// Tests API V1 with TTL through the unmodified official client.
 final class RawTtlIT {
-  private static final List<String> WITH_TTL =
-      List.of("--set", "storage.enable-ttl=true", "--set", "storage.ttl-check-poll-interval=1s");
 
   @RegisterExtension
   static final ClusterExtension CLUSTER =
-      new ClusterExtension(() -> new RealCluster(3, WITH_TTL).inProcess());
+      new ClusterExtension(
+          RealCluster.withStores(3)
+              .storeSettings("storage.enable-ttl=true", "storage.ttl-check-poll-interval=1s")
+              .inProcess());
 
   private static final ByteString EMPTY = ByteString.EMPTY;
   private static final long SOON_SECONDS = 2;

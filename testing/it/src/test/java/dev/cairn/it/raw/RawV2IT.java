@@ -30,12 +30,10 @@ import org.tikv.shade.com.google.protobuf.ByteString;
 
 /// Tests API V2 through the unmodified official client, which uses keyspace 0.
 final class RawV2IT {
-  private static final List<String> VERSION_2 =
-      List.of("--set", "storage.api-version=2", "--set", "storage.enable-ttl=true");
 
   @RegisterExtension
   static final ClusterExtension CLUSTER =
-      new ClusterExtension(() -> new RealCluster(3, VERSION_2).inProcess());
+      new ClusterExtension(RealCluster.withStores(3).apiV2().inProcess());
 
   private static final ByteString EMPTY = ByteString.EMPTY;
 

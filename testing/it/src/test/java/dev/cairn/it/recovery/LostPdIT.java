@@ -51,15 +51,8 @@ final class LostPdIT {
       cluster.awaitServing(cluster.stores().getFirst(), RealCluster.DEADLINE);
       bank.awaitProgress();
       assertThat(
-              Command.cairn(
-                      List.of(
-                          "watch",
-                          "--from",
-                          "" + snapshot,
-                          "--until",
-                          "" + client.timestamp(),
-                          "--pd",
-                          cluster.pdAddresses()))
+              cluster
+                  .cairn("watch", "--from", "" + snapshot, "--until", "" + client.timestamp())
                   .output())
           .contains("PD was recovered");
       assertThat(client.timestamp()).isGreaterThan(lastTimestamp);

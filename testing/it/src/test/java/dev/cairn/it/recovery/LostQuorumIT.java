@@ -7,7 +7,6 @@ import com.google.protobuf.ByteString;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.Ctl;
-import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.cluster.Replica;
@@ -16,9 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import kvproto.metapb.PeerRole;
-import kvproto.metapb.Store;
 import kvproto.pdpb.Region;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
@@ -50,7 +47,8 @@ final class LostQuorumIT {
         .contains("No problems: PD and the stores agree");
 
     assertThat(
-            cairn(cluster, "log", "start", "--storage", log.toString(), "--flush-interval", "1s")
+            cluster
+                .cairn("log", "start", "--storage", log.toString(), "--flush-interval", "1s")
                 .code())
         .isZero();
     long checkpoint = timestamp(cluster);
@@ -61,7 +59,7 @@ final class LostQuorumIT {
     var pair = cluster.replicas(ByteString.EMPTY).stream().limit(2).map(Replica::address).toList();
     var failing =
         cluster.stores().stream().filter(store -> pair.contains(store.address())).toList();
-    var lost = failing.stream().map(store -> idOf(cluster, store)).collect(Collectors.toSet());
+    var lost = failing.stream().map(store -> cluster.storeId(store)).collect(Collectors.toSet());
     var stuck = regionsLosingQuorum(cluster, lost);
     assertThat(stuck).as("Regions with two replicas on stores %s", lost).isNotEmpty();
     failing.forEach(store -> store.process().kill());
@@ -98,14 +96,14 @@ final class LostQuorumIT {
 
   private static void assertReadersFail(RealCluster cluster, long checkpoint, Path log) {
     var watch =
-        cairn(cluster, "watch", "--from", "" + checkpoint, "--until", "" + timestamp(cluster));
+        cluster.cairn("watch", "--from", "" + checkpoint, "--until", "" + timestamp(cluster));
     assertThat(watch.output()).contains("an unsafe recovery has changed the history");
     assertThat(watch.code()).isEqualTo(1);
     RealCluster.awaiting("the log backup task fails")
         .untilAsserted(() ->
-            assertThat(cairn(cluster, "log", "status").output())
+            assertThat(cluster.cairn("log", "status").output())
                 .contains("failed", "unsafe recovery", "take a full backup"));
-    var stored = cairn(cluster, "log", "status", "--storage", log.toString());
+    var stored = cluster.cairn("log", "status", "--storage", log.toString());
     assertThat(stored.output()).contains("the log ends at", "unsafe recovery");
     assertThat(stored.code()).isEqualTo(1);
   }
@@ -114,11 +112,6 @@ final class LostQuorumIT {
     try (var client = OfficialClient.connectTransactional(cluster.pd().address())) {
       return client.timestamp();
     }
-  }
-
-  private static Command cairn(RealCluster cluster, String... words) {
-    return Command.cairn(
-        Stream.concat(Stream.of(words), Stream.of("--pd", cluster.pdAddresses())).toList());
   }
 
   private static void runUnsafeRecovery(
@@ -176,14 +169,6 @@ final class LostQuorumIT {
         && peers.stream()
             .noneMatch(
                 peer -> lost.contains(peer.getStoreId()) || peer.getRole() != PeerRole.Voter);
-  }
-
-  private static long idOf(RealCluster cluster, Member member) {
-    return cluster.pdView().stores().stream()
-        .filter(store -> store.getAddress().equals(member.address()))
-        .mapToLong(Store::getId)
-        .findFirst()
-        .orElseThrow();
   }
 
   private static String key(int number) {

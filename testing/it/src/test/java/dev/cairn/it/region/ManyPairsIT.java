@@ -34,28 +34,19 @@ final class ManyPairsIT {
 
   private static final int REGION_KIB = PAIRS >= 1_000_000 ? 4096 : 512;
 
-  private static final List<String> SMALL_REGIONS =
-      List.of(
-          "--set",
-          "coprocessor.region-split-size=" + REGION_KIB + "KiB",
-          "--set",
-          "raftstore.split-region-check-tick-interval=2s",
-          "--set",
-          "raftstore.region-size-refresh-interval=5s",
-          "--set",
-          "raftstore.flush-interval=5s");
-
-  /// Small enough that a merged Region is not split again.
-  private static final List<String> MERGES =
-      List.of(
-          "--set",
-          "schedule.max-merge-region-size=" + REGION_KIB * 3 / 8 + "KiB",
-          "--set",
-          "schedule.split-merge-interval=10s");
-
   @RegisterExtension
   static final ClusterExtension CLUSTER =
-      new ClusterExtension(() -> new RealCluster(3, SMALL_REGIONS, MERGES));
+      new ClusterExtension(
+          RealCluster.withStores(3)
+              .storeSettings(
+                  "coprocessor.region-split-size=" + REGION_KIB + "KiB",
+                  "raftstore.split-region-check-tick-interval=2s",
+                  "raftstore.region-size-refresh-interval=5s",
+                  "raftstore.flush-interval=5s")
+              // Small enough that a merged Region is not split again.
+              .pdSettings(
+                  "schedule.max-merge-region-size=" + REGION_KIB * 3 / 8 + "KiB",
+                  "schedule.split-merge-interval=10s"));
 
   @Test
   void acknowledgedPairsSurviveStoreKillsDuringSplits(TestReporter reporter) {

@@ -7,7 +7,6 @@ import dev.cairn.it.cluster.Ctl;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.load.PrivateKeysLoad;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.SplittableRandom;
 import kvproto.pdpb.SplitAndScatterRegionsRequest;
 import org.junit.jupiter.api.Test;
@@ -21,19 +20,14 @@ final class RegionCacheIT {
   private static final int ROUNDS = 5;
   private static final int KEYS_PER_ROUND = 4;
 
-  private static final List<String> STORES =
-      List.of("--set", "raftstore.split-region-check-tick-interval=1s");
-
-  private static final List<String> PD =
-      List.of(
-          "--set",
-          "schedule.max-merge-region-size=64MiB",
-          "--set",
-          "schedule.split-merge-interval=2s");
-
   @RegisterExtension
   static final ClusterExtension CLUSTER =
-      new ClusterExtension(() -> new RealCluster(4, STORES, PD).inProcess());
+      new ClusterExtension(
+          RealCluster.withStores(4)
+              .storeSettings("raftstore.split-region-check-tick-interval=1s")
+              .pdSettings(
+                  "schedule.max-merge-region-size=64MiB", "schedule.split-merge-interval=2s")
+              .inProcess());
 
   @Test
   void clientsSeeNoErrorsWhileRegionsSplitMoveAndMerge(TestReporter reporter) {

@@ -24,16 +24,15 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// Runs `cairn ctl region --check` on many Regions: it passes a healthy cluster and names each
 /// injected problem.
 final class RegionCheckIT {
-  private static final List<String> SMALL_REGIONS =
-      List.of(
-          "--set",
-          "coprocessor.region-split-size=1MiB",
-          "--set",
-          "raftstore.split-region-check-tick-interval=1s");
 
   @RegisterExtension
   static final ClusterExtension CLUSTER =
-      new ClusterExtension(() -> new RealCluster(3, SMALL_REGIONS).inProcess());
+      new ClusterExtension(
+          RealCluster.withStores(3)
+              .storeSettings(
+                  "coprocessor.region-split-size=1MiB",
+                  "raftstore.split-region-check-tick-interval=1s")
+              .inProcess());
 
   private static final int PAIRS = 40_000;
   private static final int REGIONS_MIN = 4;
@@ -78,7 +77,7 @@ final class RegionCheckIT {
     var cluster = CLUSTER.cluster();
     byte[] key = BatchPutLoad.keyIn(regions().get(REGIONS_MIN / 2), PAIRS);
     var victim = cluster.stores().get(2);
-    long id = storeId(victim);
+    long id = CLUSTER.cluster().storeId(victim);
     victim.process().stop(RealCluster.DEADLINE);
     byte[] before = overwrite(victim, key, "damaged".getBytes(UTF_8));
     cluster.start();
@@ -110,7 +109,7 @@ final class RegionCheckIT {
   @Test
   void aStoreThatIsDownIsNamedAndTheOthersAreCompared() {
     var victim = CLUSTER.cluster().stores().get(1);
-    long id = storeId(victim);
+    long id = CLUSTER.cluster().storeId(victim);
     victim.process().kill();
     CLUSTER.cluster().awaitLeader(com.google.protobuf.ByteString.EMPTY);
     var check = Ctl.checkRegions(CLUSTER.cluster());
@@ -118,14 +117,6 @@ final class RegionCheckIT {
     assertThat(check.output())
         .contains("store %d at %s: cannot list its peers".formatted(id, victim.address()))
         .contains("Compared the data of ");
-  }
-
-  private static long storeId(Member member) {
-    return CLUSTER.cluster().pdView().stores().stream()
-        .filter(store -> store.getAddress().equals(member.address()))
-        .findFirst()
-        .orElseThrow()
-        .getId();
   }
 
   /// Overwrites a value directly in a stopped store's engine and returns the old one.

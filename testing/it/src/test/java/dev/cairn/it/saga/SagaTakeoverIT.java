@@ -6,7 +6,6 @@ import dev.cairn.client.CairnClient;
 import dev.cairn.client.saga.RunState;
 import dev.cairn.client.saga.RunStatus;
 import dev.cairn.client.saga.StepAction;
-import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.RealCluster;
 import java.util.ArrayList;
@@ -24,7 +23,7 @@ final class SagaTakeoverIT {
 
   @Test
   void runsKilledAtEveryStepEndAllDoneOrAllCompensated() {
-    try (var client = CairnClients.patient(CLUSTER.cluster().pdAddresses()).connect()) {
+    try (var client = CLUSTER.cluster().cairnClient().connect()) {
       killAtEveryPoint(client, "first");
       killAtEveryPoint(client, "second");
 

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -26,7 +25,7 @@ final class GoTpccIT {
 
   @RegisterExtension
   static final ClusterExtension CLUSTER =
-      new ClusterExtension(() -> DiskFaults.cluster(3, List.of()));
+      new ClusterExtension(RealCluster.withStores(3).diskFaults());
 
   @Test
   void tablesStayConsistentThroughAStoreKillAndADiskHang() throws IOException {

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 @Tag("tidb")
 final class OperationsIT {
   @RegisterExtension
-  static final ClusterExtension CLUSTER = new ClusterExtension(() -> RealCluster.withPds(3, 1));
+  static final ClusterExtension CLUSTER = new ClusterExtension(RealCluster.withStores(1).pds(3));
 
   private static Tidb tidb;
   private SqlSession sql;

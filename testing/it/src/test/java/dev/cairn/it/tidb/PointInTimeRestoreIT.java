@@ -3,7 +3,6 @@ package dev.cairn.it.tidb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.tidb.sql.SqlSession;
 import java.nio.file.Path;
@@ -24,15 +23,15 @@ final class PointInTimeRestoreIT {
 
   @Test
   void theRestoredClusterIsTheOneThatWasBackedUp() {
-    try (var source = newCluster()) {
-      source.start();
+    try (var source = startCluster()) {
+
       try (var tidb = Tidb.on(source);
           var sql = tidb.connect()) {
         fill(source, sql);
       }
     }
-    try (var target = newCluster()) {
-      target.start();
+    try (var target = startCluster()) {
+
       assertThat(cairn(target, "restore point --full %1$s/full --log %1$s/log --to " + restoredTs))
           .contains("Restored resource groups")
           .doesNotContain("warning");
@@ -58,8 +57,8 @@ final class PointInTimeRestoreIT {
     }
   }
 
-  private static RealCluster newCluster() {
-    return new RealCluster(1, List.of("--labels", "region=east"));
+  private static RealCluster startCluster() {
+    return RealCluster.withStores(1).storeFlags("--labels", "region=east").start();
   }
 
   private void fill(RealCluster source, SqlSession sql) {
@@ -133,8 +132,6 @@ final class PointInTimeRestoreIT {
   }
 
   private String cairn(RealCluster cluster, String line) {
-    return Command.cairn(
-            List.of((line.formatted(backups) + " --pd " + cluster.pdAddresses()).split(" ")))
-        .checkedOutput();
+    return cluster.cairn(line.formatted(backups).split(" ")).checkedOutput();
   }
 }

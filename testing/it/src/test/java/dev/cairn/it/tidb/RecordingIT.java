@@ -44,7 +44,8 @@ final class RecordingIT {
   @Test
   void recordsRequestsWhoseResultsTheReferenceConfirms() throws IOException {
     int port = FreePorts.next();
-    try (var cluster = new RealCluster(1, List.of("--advertise-addr", "127.0.0.1:" + port))) {
+    try (var cluster =
+        RealCluster.withStores(1).storeFlags("--advertise-addr", "127.0.0.1:" + port).build()) {
       var store = cluster.channels().to(cluster.stores().getFirst().address());
       var config =
           Files.writeString(

@@ -8,7 +8,6 @@ import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.cluster.Replica;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import kvproto.kvrpcpb.RawPutRequest;
 import kvproto.kvrpcpb.UnsafeDestroyRangeRequest;
 import kvproto.kvrpcpb.UnsafeDestroyRangeResponse;
@@ -17,13 +16,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Destroys a range as TiDB does for a dropped table: on every store, without a Region context.
 final class UnsafeDestroyRangeIT {
-  /// No request is retried here, so no pause may cause an election.
-  private static final List<String> NO_ELECTIONS =
-      List.of("--set", "raftstore.raft-election-timeout-ticks=240");
 
   @RegisterExtension
   static final ClusterExtension CLUSTER =
-      new ClusterExtension(() -> new RealCluster(3, NO_ELECTIONS).inProcess());
+      new ClusterExtension(
+          RealCluster.withStores(3)
+              // No request is retried here, so no pause may cause an election.
+              .storeSettings("raftstore.raft-election-timeout-ticks=240")
+              .inProcess());
 
   private static ByteString bytes(String text) {
     return ByteString.copyFromUtf8(text);

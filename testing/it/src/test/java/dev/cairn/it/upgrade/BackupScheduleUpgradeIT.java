@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,11 +22,9 @@ final class BackupScheduleUpgradeIT {
 
   @Test
   void aScheduleNeedsCurrentServers() throws IOException {
+    var old = ReleasedBuild.RELEASE_0_3.classPath();
     try (var s3 = S3Server.start(directory);
-        var cluster = new RealCluster(1)) {
-      var old = ReleasedBuild.RELEASE_0_3.classPath();
-      cluster.members().forEach(member -> member.process().useClassPath(old));
-      cluster.start();
+        var cluster = RealCluster.withStores(1).release(old).start()) {
       var set = "backup schedule set --wait --storage=" + s3.url("prod");
       assertRefused(cairn(cluster, set), "the PD leader is of a release without");
       assertRefused(cairn(cluster, "backup schedule status"), "upgrade PD first");
@@ -74,6 +71,6 @@ final class BackupScheduleUpgradeIT {
   }
 
   private static Command cairn(RealCluster cluster, String line) {
-    return Command.cairn(List.of((line + " --pd " + cluster.pdAddresses()).split(" ", -1)));
+    return cluster.cairn(line.split(" ", -1));
   }
 }

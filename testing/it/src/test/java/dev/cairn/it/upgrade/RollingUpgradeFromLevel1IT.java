@@ -1,7 +1,6 @@
 package dev.cairn.it.upgrade;
 
 import dev.cairn.it.cluster.ClusterExtension;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -10,9 +9,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class RollingUpgradeFromLevel1IT extends RollingUpgradeScenario {
   private static final ReleasedBuild RELEASE = ReleasedBuild.RELEASE_0_1;
 
-  @RegisterExtension
-  static final ClusterExtension CLUSTER =
-      new ClusterExtension(() -> MixedCluster.releasedCluster(RELEASE, List.of()));
+  @RegisterExtension static final ClusterExtension CLUSTER = Upgrader.releasedCluster(RELEASE);
 
   RollingUpgradeFromLevel1IT() {
     super(RELEASE, CLUSTER.cluster());

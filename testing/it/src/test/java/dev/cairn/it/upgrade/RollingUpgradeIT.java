@@ -14,9 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class RollingUpgradeIT extends RollingUpgradeScenario {
   private static final ReleasedBuild RELEASE = ReleasedBuild.RELEASE_0_2;
 
-  @RegisterExtension
-  static final ClusterExtension CLUSTER =
-      new ClusterExtension(() -> MixedCluster.releasedCluster(RELEASE, List.of()));
+  @RegisterExtension static final ClusterExtension CLUSTER = Upgrader.releasedCluster(RELEASE);
 
   RollingUpgradeIT() {
     super(RELEASE, CLUSTER.cluster());
@@ -31,9 +29,7 @@ final class RollingUpgradeIT extends RollingUpgradeScenario {
   @Override
   void afterLoad(UpgradeLoad load) {
     run(CLUSTER.cluster(), "log flush", false);
-    try (var target =
-        new RealCluster(1, List.of(), List.of("--set", "replication.max-replicas=1"))) {
-      target.start();
+    try (var target = RealCluster.withStores(1).replicas(1).start()) {
       run(
           target,
           "restore point --to latest --full " + location("full") + " --log " + location("log"),

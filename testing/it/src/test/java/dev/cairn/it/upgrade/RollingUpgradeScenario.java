@@ -5,13 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.client.Range;
-import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.net.port.FreePorts;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.List;
 import kvproto.pdpb.GetGCSafePointRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
@@ -21,12 +18,12 @@ import org.junit.jupiter.api.TestReporter;
 abstract class RollingUpgradeScenario {
   private final ReleasedBuild release;
   private final RealCluster cluster;
-  private final MixedCluster mixed;
+  private final Upgrader mixed;
 
   RollingUpgradeScenario(ReleasedBuild release, RealCluster cluster) {
     this.release = release;
     this.cluster = cluster;
-    this.mixed = new MixedCluster(release, cluster);
+    this.mixed = new Upgrader(release, cluster);
   }
 
   @Test
@@ -71,7 +68,7 @@ abstract class RollingUpgradeScenario {
         mixed.assertAllAlive();
         cluster.members().forEach(member -> member.process().kill());
       }
-      mixed.startPds();
+
       cluster.start();
       load.verify(cluster);
       mixed.ctl("region --check");
@@ -82,7 +79,7 @@ abstract class RollingUpgradeScenario {
   /// A watch waits while a released store leads its Region, and misses nothing.
   private void assertWatchedAcross(Runnable lastUpgrade) {
     mixed.ctl("config set gc-life-time 10m");
-    try (var client = CairnClients.patient(cluster.pdAddresses()).connect();
+    try (var client = cluster.cairnClient().connect();
         var watch = client.watch(Range.prefix("watched"))) {
       assertThat(watch.poll(Duration.ofSeconds(1))).isEmpty();
       client.txn().execute(txn -> txn.put("watched", "1"));
@@ -111,18 +108,12 @@ abstract class RollingUpgradeScenario {
   }
 
   private void assertReleasedBinaryCannotJoin() {
-    var store = Member.store(cluster.home(), "old-store", cluster.pdAddresses(), List.of());
+    var store = cluster.newStore("old-store");
     assertReleasedBinaryFails(
         store, "supports format level " + release.level() + ", but the cluster requires");
-    var join =
-        List.of(
-            "--peer-urls",
-            "http://127.0.0.1:" + FreePorts.next(),
-            "--join",
-            "http://" + cluster.pd().address());
+
     assertReleasedBinaryFails(
-        Member.pd(cluster.home(), "old-pd", join),
-        "PD 'old-pd' supports format level " + release.level());
+        cluster.newPd("old-pd"), "PD 'old-pd' supports format level " + release.level());
   }
 
   private void assertReleasedBinaryRefusesTheDirectories() {
@@ -131,7 +122,7 @@ abstract class RollingUpgradeScenario {
     // The first release knows no levels, and quotes the file.
     var level =
         release.level().equals(FormatLevel.LEVEL_1)
-            ? MixedCluster.MARK
+            ? Upgrader.MARK
             : "at format level " + FormatLevel.SUPPORTED;
     for (var member : cluster.members()) {
       assertReleasedBinaryFails(member, "data directory " + member.dataDir(), level);

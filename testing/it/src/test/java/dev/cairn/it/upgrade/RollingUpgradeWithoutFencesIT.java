@@ -13,11 +13,10 @@ final class RollingUpgradeWithoutFencesIT {
 
   @RegisterExtension
   static final ClusterExtension CLUSTER =
-      new ClusterExtension(
-          () -> MixedCluster.releasedCluster(RELEASE, ShortRollingUpgradeIT.STORE_ARGUMENTS));
+      Upgrader.releasedCluster(RELEASE, ShortRollingUpgradeIT.STORE_SETTINGS);
 
   @Test
   void fencesNeedTheUpgradeOfEveryServer(TestReporter reporter) {
-    ShortRollingUpgradeIT.upgrade(new MixedCluster(RELEASE, CLUSTER.cluster()), reporter);
+    ShortRollingUpgradeIT.upgrade(new Upgrader(RELEASE, CLUSTER.cluster()), reporter);
   }
 }

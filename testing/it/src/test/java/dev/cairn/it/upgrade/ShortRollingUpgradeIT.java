@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.cairn.base.format.FormatLevel;
-import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.internal.WriteFenceException;
 import dev.cairn.client.internal.WriteFences;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.RealCluster;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -20,19 +18,17 @@ final class ShortRollingUpgradeIT {
   private static final ReleasedBuild RELEASE = ReleasedBuild.latest();
 
   /// So that a released store does not take a busy machine for a slow disk.
-  static final List<String> STORE_ARGUMENTS =
-      List.of("--set", "disk.slow-threshold=30s", "--set", "disk.hang-threshold=2m");
+  static final String[] STORE_SETTINGS = {"disk.slow-threshold=30s", "disk.hang-threshold=2m"};
 
   @RegisterExtension
-  static final ClusterExtension CLUSTER =
-      new ClusterExtension(() -> MixedCluster.releasedCluster(RELEASE, STORE_ARGUMENTS));
+  static final ClusterExtension CLUSTER = Upgrader.releasedCluster(RELEASE, STORE_SETTINGS);
 
   @Test
   void noAcknowledgedWriteIsLostInAnUpgradeWithADowngrade(TestReporter reporter) {
-    upgrade(new MixedCluster(RELEASE, CLUSTER.cluster()), reporter);
+    upgrade(new Upgrader(RELEASE, CLUSTER.cluster()), reporter);
   }
 
-  static void upgrade(MixedCluster mixed, TestReporter reporter) {
+  static void upgrade(Upgrader mixed, TestReporter reporter) {
     var cluster = mixed.cluster();
     var first = cluster.stores().getFirst();
     mixed.ctl("config set merge-schedule-limit 0");
@@ -68,7 +64,7 @@ final class ShortRollingUpgradeIT {
   }
 
   /// Fences work in a mixed cluster, unless `server` is of a release without them.
-  private static void checkFences(MixedCluster mixed, String server) {
+  private static void checkFences(Upgrader mixed, String server) {
     if (mixed.release() != ReleasedBuild.RELEASE_0_3) {
       awaitFences(mixed.cluster());
       return;
@@ -80,8 +76,7 @@ final class ShortRollingUpgradeIT {
   }
 
   private static void awaitFences(RealCluster cluster) {
-    var pds = List.of(cluster.pdAddresses().split(","));
-    try (var connection = ClusterConnection.connect(pds, RealCluster.DEADLINE, 1)) {
+    try (var connection = cluster.caller().connect(RealCluster.DEADLINE)) {
       new WriteFences(connection).awaitEnforced(RealCluster.DEADLINE);
     }
   }

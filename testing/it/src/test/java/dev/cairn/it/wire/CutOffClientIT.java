@@ -40,7 +40,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class CutOffClientIT {
   @RegisterExtension
   static final ClusterExtension CLUSTER =
-      new ClusterExtension(() -> RealCluster.withPds(3, 3).inProcess());
+      new ClusterExtension(RealCluster.withStores(3).pds(3).inProcess());
 
   private static final ByteString KEY = ByteString.copyFromUtf8("cut-off");
 

@@ -57,7 +57,7 @@ import kvproto.kvrpcpb.UnsafeDestroyRangeRequest;
 import kvproto.tikvpb.TikvGrpc;
 
 /// A PD and a store in this process, with access to single keys in every raw format.
-final class RestoreCluster implements AutoCloseable {
+final class RestoreFixture implements AutoCloseable {
   private static final HostPort ANY_PORT = new HostPort("127.0.0.1", 0);
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -68,12 +68,12 @@ final class RestoreCluster implements AutoCloseable {
   private final StoreServer store;
   private final ClusterConnection connection;
 
-  RestoreCluster(Path dir, RawFormat format, ConfigSource.Flag... settings) {
+  RestoreFixture(Path dir, RawFormat format, ConfigSource.Flag... settings) {
     this(dir, format, Duration.ZERO, settings);
   }
 
   /// The servers' clocks are `ahead` of the clock of the commands.
-  RestoreCluster(Path dir, RawFormat format, Duration ahead, ConfigSource.Flag... settings) {
+  RestoreFixture(Path dir, RawFormat format, Duration ahead, ConfigSource.Flag... settings) {
     this.dir = dir;
     this.format = format;
     var clock = new ShiftedClock(env.clock(), ahead);

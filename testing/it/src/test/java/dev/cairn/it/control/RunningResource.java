@@ -13,14 +13,14 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /// An [OperatedResource] whose servers a [StandInKubelet] runs, with TLS and roles.
-final class OperatedCluster extends OperatedResource {
+final class RunningResource extends OperatedResource {
   static final String PD_ADDRESS = hostName("db-pd-0") + ":2379";
 
   final StandInKubelet kubelet;
   private final Path home;
 
   /// @param images the command line of `cairn` in each image
-  OperatedCluster(KubernetesApi api, Network network, Map<String, List<String>> images)
+  RunningResource(KubernetesApi api, Network network, Map<String, List<String>> images)
       throws IOException, GeneralSecurityException {
     super(api, network.home().resolve("hosts"));
     home = network.home();

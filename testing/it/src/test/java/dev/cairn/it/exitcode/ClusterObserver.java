@@ -11,7 +11,6 @@ import dev.cairn.client.CairnClient;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.internal.WriteFence;
 import dev.cairn.client.internal.WriteFences;
-import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.Http;
 import dev.cairn.it.cluster.Member;
@@ -43,14 +42,14 @@ import kvproto.pdpb.UpdateServiceGCSafePointRequest;
 
 /// A cluster of one PD and three stores with some data and a standby, and the means to look at it
 /// without a command. The stores are numbered from 0, which leads the only Region.
-final class ObservedCluster implements AutoCloseable {
+final class ClusterObserver implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String API = "/pd/api/v1";
   private static final ByteString RESTORE_TASK = ByteString.copyFromUtf8("/cairn/restore/task");
 
   private final RealCluster cluster =
-      RealCluster.withPds(1, Collections.nCopies(3, RealCluster.STABLE_LEADERS)).inProcess();
-  private final RealCluster standby = new RealCluster(1).inProcess();
+      RealCluster.withStores(3).pds(1).stableLeaders().inProcess().start();
+  private final RealCluster standby = RealCluster.withStores(1).inProcess().start();
   private final Http http = new Http(null, TIMEOUT, TIMEOUT);
   private final List<Member> stores = new ArrayList<>();
   private final Map<String, String> variables = new HashMap<>();
@@ -59,11 +58,10 @@ final class ObservedCluster implements AutoCloseable {
   private final RunningCommand replicator;
 
   /// `inputs` is the directory of [InputFiles].
-  ObservedCluster(Path inputs) {
-    cluster.start();
-    standby.start();
-    client = CairnClients.patient(cluster.pdAddresses()).timeout(TIMEOUT).connect();
-    connection = ClusterConnection.connect(List.of(cluster.pdAddresses()), TIMEOUT, 1);
+  ClusterObserver(Path inputs) {
+
+    client = cluster.cairnClient().timeout(TIMEOUT).connect();
+    connection = cluster.caller().connect(TIMEOUT);
     client.raw().batchPut(Map.of("r/old", "raw-value", "r/delete", "v", "r/range/1", "v"));
     client.txn().execute(txn -> txn.put("t/delete", "v"));
     variables.put("$BEFORE", Long.toString(client.txn().timestamp()));
@@ -152,11 +150,7 @@ final class ObservedCluster implements AutoCloseable {
   }
 
   private String storeId(int number) {
-    return cluster.pdView().stores().stream()
-        .filter(store -> store.getAddress().equals(store(number).address()))
-        .map(store -> Long.toString(store.getId()))
-        .findFirst()
-        .orElseThrow();
+    return Long.toString(cluster.storeId(store(number)));
   }
 
   /// Asks the store itself whether it leads the first Region.
@@ -180,7 +174,7 @@ final class ObservedCluster implements AutoCloseable {
   }
 
   boolean standbyHasTheData() {
-    try (var other = CairnClients.patient(standby.pdAddresses()).connect()) {
+    try (var other = standby.cairnClient().connect()) {
       return other.txn().snapshot().get("t/old").orElse("").equals("txn-value");
     }
   }

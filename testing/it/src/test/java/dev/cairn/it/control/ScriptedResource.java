@@ -11,12 +11,12 @@ import java.util.function.Predicate;
 
 /// An [OperatedResource] whose Pods run nothing: a script gives their statuses. As no PD answers,
 /// the operator creates only PD's Pods, and stops none that runs.
-final class ScriptedCluster extends OperatedResource {
+final class ScriptedResource extends OperatedResource {
   private final Map<String, PodStatusPatch> statuses = new HashMap<>();
   private final Map<String, Pod> seen = new HashMap<>();
   private Function<Pod, PodStatusPatch> script = _ -> PodStatusPatch.READY;
 
-  ScriptedCluster(KubernetesApi api, Path home) throws IOException {
+  ScriptedResource(KubernetesApi api, Path home) throws IOException {
     super(api, Files.writeString(home.resolve("hosts"), "127.0.0.1 localhost\n"));
   }
 

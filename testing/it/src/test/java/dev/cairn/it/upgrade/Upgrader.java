@@ -3,36 +3,20 @@ package dev.cairn.it.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.format.FormatLevel;
-import dev.cairn.it.cluster.CairnClients;
+import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Ctl;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
-import java.util.Collections;
-import java.util.List;
 
 /// Moves the members of a cluster between a release and this build, one at a time.
-record MixedCluster(ReleasedBuild release, RealCluster cluster) {
+record Upgrader(ReleasedBuild release, RealCluster cluster) {
   /// What the marker file of a data directory has once the level has risen.
   static final String MARK = "format-level=" + FormatLevel.SUPPORTED;
 
-  /// Three PDs and three stores of the release. Only the PDs are started.
-  static RealCluster releasedCluster(ReleasedBuild release, List<String> storeArguments) {
-    var classPath = release.classPath();
-    var cluster = RealCluster.withPds(3, Collections.nCopies(3, storeArguments));
-    cluster.members().forEach(member -> member.process().useClassPath(classPath));
-    new MixedCluster(release, cluster).startPds();
-    return cluster;
-  }
-
-  /// Before the stores: a released store exits if it finds no PD in time, and six JVMs start slowly
-  /// on a small machine.
-  void startPds() {
-    cluster.pds().forEach(pd -> pd.process().start());
-    RealCluster.awaiting("a PD leader")
-        .until(() -> {
-          cluster.channels().retryNow();
-          return !cluster.pdView().leader().isEmpty();
-        });
+  /// Three PDs and three stores of the release.
+  static ClusterExtension releasedCluster(ReleasedBuild release, String... storeSettings) {
+    return new ClusterExtension(() ->
+        RealCluster.withStores(3).pds(3).release(release.classPath()).storeSettings(storeSettings));
   }
 
   void upgrade(Member member, UpgradeLoad load) {
@@ -49,8 +33,7 @@ record MixedCluster(ReleasedBuild release, RealCluster cluster) {
     assertAllAlive();
     member.process().stop(RealCluster.DEADLINE);
     cluster.start();
-    RealCluster.awaiting(member.name() + " is ready")
-        .until(() -> member.status("/ready?level=full") == 200);
+    cluster.awaitReady(member);
     load.awaitProgress();
   }
 
@@ -82,7 +65,7 @@ record MixedCluster(ReleasedBuild release, RealCluster cluster) {
 
   /// Adds 1 to a counter with a function, which needs format level 3.
   long increment() {
-    try (var client = CairnClients.patient(cluster.pdAddresses()).connect()) {
+    try (var client = cluster.cairnClient().connect()) {
       return client.functions().add("counter", 1);
     }
   }

@@ -10,21 +10,16 @@ import dev.cairn.client.CairnClient;
 import dev.cairn.client.CairnClientBuilder;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.routing.KeyCodec;
-import dev.cairn.http.HttpApiConfig;
 import dev.cairn.http.HttpApiServer;
+import dev.cairn.it.cluster.Caller;
 import dev.cairn.it.cluster.Command;
-import dev.cairn.it.cluster.DiskFaults;
 import dev.cairn.it.cluster.Http;
 import dev.cairn.it.cluster.Member;
-import dev.cairn.it.cluster.Openssl;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.it.hosts.HostCluster;
+import dev.cairn.it.hosts.HostPlacement;
 import dev.cairn.it.hosts.Network;
-import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.placement.BreakClient;
 import dev.cairn.net.placement.PdClient;
-import dev.cairn.net.tls.Tls;
-import dev.cairn.net.tls.TlsConfig;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.transfer.ServiceSafePoint;
 import java.io.IOException;
@@ -39,82 +34,52 @@ import kvproto.kvrpcpb.APIVersion;
 
 /// Three PD members and three stores on their own hosts, with mutual TLS, roles and encryption, and
 /// an administrator's access to them.
-final class SecuredCluster implements AutoCloseable {
+final class SecuredSite implements AutoCloseable {
   private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(5);
   private static final int SPLIT_RETRIES = 8;
   private static final String ENCRYPTION_METHOD = "aes256-ctr";
 
-  private final Path home;
-  private final Openssl authority;
-  private final HostCluster servers;
+  private final RealCluster servers;
   private final ClusterConnection admin;
 
   /// Starts no server.
-  SecuredCluster(Network network, Settings settings) throws IOException {
-    home = network.home();
-    authority = network.certificateAuthority();
-    for (var role : Role.values()) {
-      authority.issue(role.toString(), role.toString());
-    }
-    authority.issue(LeakedCertificate.NAME, Role.ADMIN.toString());
-    var masterKey = Files.writeString(home.resolve("master.key"), settings.masterKey());
-    var roles = Files.writeString(network.home().resolve("roles.toml"), Role.file());
+  SecuredSite(Network network, Settings settings) throws IOException {
+    var masterKey = Files.writeString(network.home().resolve("master.key"), settings.masterKey());
     servers =
-        HostCluster.on(network)
-            .mutualTls(authority, Role.MEMBER.toString())
-            .addressing(settings::addressing)
-            .pdArguments(_ -> arguments(settings.pd(), roles, masterKey))
-            .storeArguments(name -> arguments(settings.store(name), roles, masterKey))
+        RealCluster.withStores(3)
+            .pds(3)
+            .on(new HostPlacement(network, settings::addressing))
+            .tls(Stream.of(Role.values()).map(Role::toString).toArray(String[]::new))
+            .roles(Role.file())
+            .diskFaults()
+            .pdSettings(settings.pd())
+            .storeSettings(settings::store)
+            .settings(
+                "security.encryption.data-encryption-method=" + ENCRYPTION_METHOD,
+                "security.encryption.data-key-rotation-period=3s",
+                "security.encryption.master-key.type=file",
+                "security.encryption.master-key.path=" + masterKey)
             .build();
-    DiskFaults.install(network.home(), servers.stores());
+    servers.authority().issue(LeakedCertificate.NAME, Role.ADMIN.toString());
     admin = connect(Role.ADMIN.toString());
   }
 
   /// Connects with the certificate in the files `name`. The caller closes the connection.
   ClusterConnection connect(String name) {
-    var pds = servers.pds().stream().map(Member::address).toList();
-    return ClusterConnection.connect(pds, QUERY_TIMEOUT, 1, tls(name));
+    return servers.as(name).connect(QUERY_TIMEOUT);
   }
 
-  private Tls tls(String name) {
-    return Tls.once(
-        new TlsConfig(
-            authorityFile(),
-            authority.file(name + ".pem"),
-            authority.file(name + ".key"),
-            List.of()));
+  Caller as(Role role) {
+    return servers.as(role.toString());
   }
 
   /// The administrator's BR. The caller closes it.
   BrClient br() {
     return new BrClient(
-        servers.pdAddresses(), tls(Role.ADMIN.toString()), APIVersion.V2, RealCluster.DEADLINE);
+        servers.pdAddresses(), as(Role.ADMIN).tls(), APIVersion.V2, RealCluster.DEADLINE);
   }
 
-  private static List<String> arguments(List<String> settings, Path roles, Path masterKey) {
-    var security =
-        Stream.of(
-            "security.roles-path=" + roles,
-            "security.encryption.data-encryption-method=" + ENCRYPTION_METHOD,
-            "security.encryption.data-key-rotation-period=3s",
-            "security.encryption.master-key.type=file",
-            "security.encryption.master-key.path=" + masterKey);
-    return Stream.concat(settings.stream(), security).map(setting -> "--set=" + setting).toList();
-  }
-
-  private String authorityFile() {
-    return authority.file("ca.pem");
-  }
-
-  private String certificate(Role role) {
-    return authority.file(role + ".pem");
-  }
-
-  private String key(Role role) {
-    return authority.file(role + ".key");
-  }
-
-  HostCluster servers() {
+  RealCluster servers() {
     return servers;
   }
 
@@ -123,48 +88,39 @@ final class SecuredCluster implements AutoCloseable {
   }
 
   private CairnClientBuilder client(Role role) {
-    return CairnClient.builder(servers.pdAddresses())
-        .tls(Path.of(authorityFile()), Path.of(certificate(role)), Path.of(key(role)))
+    return as(role)
+        .withTls(CairnClient.builder(servers.pdAddresses()))
         .connectTimeout(RealCluster.DEADLINE);
   }
 
   /// An HTTP server for [Keyspace#SHARED] in this JVM, not yet started.
   HttpApiServer httpServer(Duration timeout) {
-    return new HttpApiServer(
-        new HttpApiConfig(
-            new HostPort("127.0.0.1", 0),
-            servers.pds().stream().map(Member::address).toList(),
-            tls(Role.PROXY.toString()),
-            _ -> client(Role.PROXY).timeout(timeout),
-            Keyspace.SHARED.toString(),
-            RealCluster.DEADLINE,
-            RealCluster.DEADLINE));
+    return as(Role.PROXY)
+        .httpServer(Keyspace.SHARED.toString(), () -> client(Role.PROXY).timeout(timeout));
   }
 
   Http httpClient(Role role) {
-    return new Http(
-        authority.sslContext(role.toString()), RealCluster.DEADLINE, RealCluster.DEADLINE);
+    return as(role).http(RealCluster.DEADLINE);
   }
 
   Path home() {
-    return home;
+    return servers.home();
   }
 
   String gatewaySettings(Role role, Keyspace keyspace) {
+    var files = as(role).files();
     return "[cairn]\npd = ['%s']\nkeyspace = '%s'\ntls = { ca-path = '%s', cert-path = '%s', key-path = '%s' }"
         .formatted(
             servers.pdAddresses().replace(",", "','"),
             keyspace,
-            authorityFile(),
-            certificate(role),
-            key(role));
+            files.caPath(),
+            files.certPath(),
+            files.keyPath());
   }
 
   /// Runs a `cairn` command as the administrator, in this JVM. It must succeed.
   String cairn(String... arguments) {
-    var command = run(arguments);
-    command.assertSuccess();
-    return command.output();
+    return run(arguments).checkedOutput();
   }
 
   /// Repeats a command that a PD election can interrupt. An earlier attempt may have done its work.
@@ -176,34 +132,13 @@ final class SecuredCluster implements AutoCloseable {
   }
 
   private Command run(String... arguments) {
-    var line = new ArrayList<>(List.of(arguments));
-    boolean takesDuration = line.contains("flush");
-    line.add("--timeout=" + RealCluster.DEADLINE.toSeconds() + (takesDuration ? "s" : ""));
-    line.addAll(List.of("--pd", servers.pdAddresses()));
-    line.addAll(adminTlsFlags());
-    return Command.cairn(line);
+    return as(Role.ADMIN).cairn(RealCluster.DEADLINE, arguments);
   }
 
   /// Does not wait long for a faulty server.
   Command revoke(String name) {
-    var line =
-        new ArrayList<>(
-            List.of(
-                "cert",
-                "revoke",
-                authority.file(name + ".pem"),
-                "--allow-unreachable",
-                "--timeout=3s",
-                "--pd=" + servers.pdAddresses()));
-    line.addAll(adminTlsFlags());
-    return Command.cairn(line);
-  }
-
-  List<String> adminTlsFlags() {
-    return List.of(
-        "--ca-path=" + authorityFile(),
-        "--cert-path=" + certificate(Role.ADMIN),
-        "--key-path=" + key(Role.ADMIN));
+    var file = servers.authority().file(name + ".pem");
+    return as(Role.ADMIN).cairn("cert", "revoke", file, "--allow-unreachable", "--timeout=3s");
   }
 
   /// The administrator's connection. Do not close it.
@@ -278,8 +213,8 @@ final class SecuredCluster implements AutoCloseable {
   boolean hasCountedFailures() {
     return servers.stores().stream()
         .anyMatch(store ->
-            servers
-                .get(store, "/metrics")
+            store
+                .get("/metrics")
                 .body()
                 .contains("cairn_request_failures_total{class=\"contention\""));
   }
@@ -287,8 +222,7 @@ final class SecuredCluster implements AutoCloseable {
   /// The ids of the server's data keys; empty if it does not answer.
   List<String> dataKeys(Member server) {
     var response =
-        servers.get(
-            server, servers.pds().contains(server) ? "/pd/api/v1/encryption" : "/encryption");
+        server.get(servers.pds().contains(server) ? "/pd/api/v1/encryption" : "/encryption");
     if (response.status() != 200) {
       return List.of();
     }
@@ -303,7 +237,7 @@ final class SecuredCluster implements AutoCloseable {
 
   private boolean hasCounted(String sample) {
     return servers.stores().stream()
-        .flatMap(store -> servers.get(store, "/metrics").body().lines())
+        .flatMap(store -> store.get("/metrics").body().lines())
         .filter(line -> line.startsWith(sample))
         .anyMatch(line -> Double.parseDouble(line.substring(sample.length())) > 0);
   }
@@ -315,10 +249,12 @@ final class SecuredCluster implements AutoCloseable {
     servers.members().forEach(member -> member.process().close());
     servers.members().forEach(Member::wipe);
     servers.start();
+    servers.awaitReady();
   }
 
   @Override
   public void close() {
     admin.close();
+    servers.close();
   }
 }
