@@ -18,6 +18,7 @@ import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.Openssl;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.cluster.TestSize;
+import dev.cairn.it.load.Load;
 import dev.cairn.net.tls.Credentials;
 import dev.cairn.net.tls.KeyHashes;
 import java.io.IOException;
@@ -28,9 +29,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -171,26 +169,15 @@ final class RevocationIT {
 
   /// The client does not repeat a raw write whose connection has closed.
   private void underWrites(Step step) throws IOException {
-    var isDone = new AtomicBoolean();
-    try (var client = cluster.as("app").client().connect()) {
+    try (var client = cluster.as("app").client().connect();
+        var load = new Load()) {
       useEveryStore(client);
-      Runnable write =
-          () -> {
-            do {
-              client.raw().put("load", Long.toString(client.txn().timestamp()));
-              LockSupport.parkNanos(WRITE_PAUSE.toNanos());
-            } while (!isDone.get());
-          };
-      var writers =
-          IntStream.range(0, WRITERS)
-              .mapToObj(_ -> CompletableFuture.runAsync(write, Thread::startVirtualThread))
-              .toList();
-      try {
-        step.run();
-      } finally {
-        isDone.set(true);
-      }
-      writers.forEach(CompletableFuture::join);
+      Runnable write = () -> client.raw().put("load", Long.toString(client.txn().timestamp()));
+      IntStream.range(0, WRITERS).forEach(i -> load.add("writer-" + i, WRITE_PAUSE, write));
+      load.start();
+      step.run();
+      load.stop();
+      load.check();
       write.run();
     }
   }

@@ -110,7 +110,7 @@ final class BackupIT {
         RealCluster.awaiting("other balances than in the middle")
             .until(() -> !bank.balances(client.timestamp()).equals(middle.balances()));
         commands.flushLog();
-        bank.check();
+        bank.stopAndCheck();
       }
       assertThat(commands.logStatus()).contains("running");
       assertAGracefulStopFlushes(cluster, client, destination);

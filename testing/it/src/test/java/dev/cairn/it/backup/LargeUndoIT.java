@@ -11,6 +11,7 @@ import dev.cairn.it.cluster.BackgroundCommand;
 import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.load.Load;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,10 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -140,13 +138,12 @@ final class LargeUndoIT {
 
   /// Returns the output of the second run.
   private String undoWithKill(long before) throws IOException {
-    var isDone = new AtomicBoolean();
-    var writer = CompletableFuture.<Void>completedFuture(null);
-    try {
+    var random = new Random(1);
+    try (var load = new Load()) {
+      load.add("writer", Duration.ofMillis(5), () -> write(random));
       try (var first = startUndo("first", before)) {
         awaitWhileAlive(first, "first", () -> output("first").contains("Started at"));
-        writer =
-            CompletableFuture.runAsync(() -> writeUntil(isDone), task -> new Thread(task).start());
+        load.start();
         var middle = Range.of(key(KEYS / 3), key(KEYS / 3 + 10));
         awaitWhileAlive(first, "first", () -> hasRestoredKey(middle));
         first.kill();
@@ -156,9 +153,8 @@ final class LargeUndoIT {
         RealCluster.awaiting("the undo ends").atMost(LONG_WAIT).until(() -> !second.isAlive());
         assertThat(second.awaitExitOrShowThreads()).as(output("second")).isZero();
       }
-    } finally {
-      isDone.set(true);
-      writer.join();
+      load.stop();
+      load.check();
     }
     assertThat(newerWrites).hasSizeGreaterThan(20);
     return output("second");
@@ -194,21 +190,17 @@ final class LargeUndoIT {
   }
 
   /// Deleting a missing raw key leaves no trace, so only transactions delete.
-  private void writeUntil(AtomicBoolean isDone) {
-    var random = new Random(1);
-    while (!isDone.get()) {
-      int number = random.nextInt(KEYS);
-      var value = !isRaw && random.nextInt(4) == 0 ? DELETED : "newer" + newerWrites.size();
-      if (isRaw) {
-        client.raw().put(key(number), value);
-      } else if (value.equals(DELETED)) {
-        client.txn().execute(txn -> txn.delete(key(number)));
-      } else {
-        client.txn().execute(txn -> txn.put(key(number), value));
-      }
-      newerWrites.put(number, value);
-      LockSupport.parkNanos(Duration.ofMillis(5).toNanos());
+  private void write(Random random) {
+    int number = random.nextInt(KEYS);
+    var value = !isRaw && random.nextInt(4) == 0 ? DELETED : "newer" + newerWrites.size();
+    if (isRaw) {
+      client.raw().put(key(number), value);
+    } else if (value.equals(DELETED)) {
+      client.txn().execute(txn -> txn.delete(key(number)));
+    } else {
+      client.txn().execute(txn -> txn.put(key(number), value));
     }
+    newerWrites.put(number, value);
   }
 
   private Scan scan(CairnClient of) {

@@ -14,6 +14,7 @@ import dev.cairn.client.ValueFilter;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.load.Load;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,12 +22,8 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -144,38 +141,27 @@ final class FunctionsIT {
     var cluster = CLUSTER.cluster();
     var key = ByteString.copyFromUtf8("count/5");
     var results = new ConcurrentLinkedQueue<Long>();
-    var isStopping = new AtomicBoolean();
     results.add(functions.withRequestId("first").add("count/5", 1));
-    try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      var writers =
-          IntStream.range(0, 8)
-              .mapToObj(_ ->
-                  CompletableFuture.runAsync(
-                      () -> {
-                        while (!isStopping.get()) {
-                          results.add(functions.add("count/5", 1));
-                        }
-                      },
-                      threads))
-              .toList();
-      try {
-        for (var splitKey : List.of("count/5a", "count/5")) {
-          awaitMore(results);
-          cairn("ctl", "split", splitKey).assertSuccess();
-          awaitMore(results);
-          var frozen = cluster.awaitLeader(key).process();
-          frozen.pause();
-          awaitMore(results);
-          frozen.resume();
-          awaitMore(results);
-          cluster.awaitLeader(key).process().kill();
-          awaitMore(results);
-          cluster.start();
-        }
-      } finally {
-        isStopping.set(true);
+    try (var load = new Load()) {
+      for (int i = 0; i < 8; i++) {
+        load.add("writer-" + i, () -> results.add(functions.add("count/5", 1)));
       }
-      writers.forEach(CompletableFuture::join);
+      load.start();
+      for (var splitKey : List.of("count/5a", "count/5")) {
+        awaitMore(results);
+        cairn("ctl", "split", splitKey).assertSuccess();
+        awaitMore(results);
+        var frozen = cluster.awaitLeader(key).process();
+        frozen.pause();
+        awaitMore(results);
+        frozen.resume();
+        awaitMore(results);
+        cluster.awaitLeader(key).process().kill();
+        awaitMore(results);
+        cluster.start();
+      }
+      load.stop();
+      load.check();
     }
     assertThat(functions.withRequestId("first").add("count/5", 1)).isEqualTo(1);
     assertThat(results.stream().sorted().toList())

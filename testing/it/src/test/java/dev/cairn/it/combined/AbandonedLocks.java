@@ -2,6 +2,7 @@ package dev.cairn.it.combined;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.it.combined.InterceptedClient.Protocol;
+import dev.cairn.it.load.Load;
 import java.time.Duration;
 
 /// Crashes a writer at each point of a commit in turn, lets its locks expire, and then reads the

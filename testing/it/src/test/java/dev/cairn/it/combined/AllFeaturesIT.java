@@ -11,6 +11,7 @@ import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.combined.RestorePoint.Data;
 import dev.cairn.it.hosts.Network;
 import dev.cairn.it.load.FalsifiedHistories;
+import dev.cairn.it.load.Progress;
 import dev.cairn.sim.check.Anomaly;
 import dev.cairn.sim.check.LinearizabilityChecker;
 import dev.cairn.sim.check.LinearizabilityVerdict;
@@ -42,9 +43,9 @@ final class AllFeaturesIT {
   private final Duration length = Duration.ofMinutes(Long.getLong("it.combined.minutes", 0));
   private final Settings settings = new Settings(seed);
   private String finalCount;
-  private GatewayLoad gateway;
+  private GatewayWorkload gateway;
   private HttpCounter http;
-  private FollowedLoad followed;
+  private FollowedWorkloads followed;
   private final Progress progress = new Progress();
   private final Map<Keyspace, History> histories =
       Map.of(
@@ -109,12 +110,12 @@ final class AllFeaturesIT {
     try (var shared = connect(cluster, Keyspace.SHARED);
         var tenant = connect(cluster, Keyspace.TENANT);
         var ofFollowed = connect(cluster, Keyspace.FOLLOWED);
-        var load = new Load(cluster, histories, progress, settings.random("load"))) {
+        var load = new AllFeaturesLoad(cluster, histories, progress, settings.random("load"))) {
       var clients =
           Map.of(Keyspace.SHARED, shared, Keyspace.TENANT, tenant, Keyspace.FOLLOWED, ofFollowed);
       var nemesis = new Nemesis(network, cluster, load, progress, settings.random("faults"));
       Log.info("starting the load");
-      load.start();
+      load.openAndStart();
       followed = load.followed();
       nemesis.awaitProgress();
       backups.backUpFully();

@@ -46,8 +46,9 @@ final class Bank {
     return accounts.get(accounts.size() / 2);
   }
 
-  /// Creates the accounts and returns the commit ts. A transaction has only [Load#CALL_TIMEOUT],
-  /// and a client's first one also makes the TLS connections, so it is repeated until one commits.
+  /// Creates the accounts and returns the commit ts. A transaction has only
+  /// [AllFeaturesLoad#CALL_TIMEOUT], and a client's first one also makes the TLS connections, so it
+  /// is repeated until one commits.
   long open(User user) {
     return RealCluster.awaiting("the accounts are opened")
         .ignoreExceptionsInstanceOf(CairnException.class)

@@ -27,7 +27,7 @@ final class DeniedCalls implements Runnable {
                 try (var watch = client.watch(Range.all())) {
                   var _ =
                       watch
-                          .poll(Load.CALL_TIMEOUT)
+                          .poll(AllFeaturesLoad.CALL_TIMEOUT)
                           .orElseThrow(() -> new UnavailableException("no response", null));
                 }
               }),

@@ -1,5 +1,6 @@
 package dev.cairn.it.combined;
 
+import dev.cairn.it.load.Progress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;

@@ -2,6 +2,7 @@ package dev.cairn.it.combined;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.it.load.Progress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -7,6 +7,7 @@ import dev.cairn.client.CairnClient;
 import dev.cairn.http.HttpApiServer;
 import dev.cairn.it.cluster.Http;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.load.Progress;
 import dev.cairn.net.channel.HostPort;
 import java.util.Set;
 
@@ -28,7 +29,7 @@ final class HttpCounter implements AutoCloseable {
   private boolean mayBeApplied;
 
   HttpCounter(SecuredSite cluster, Progress progress) {
-    this.server = cluster.httpServer(Load.CALL_TIMEOUT);
+    this.server = cluster.httpServer(AllFeaturesLoad.CALL_TIMEOUT);
     this.writer = cluster.httpClient(Role.WRITER);
     this.reader = cluster.httpClient(Role.READER);
     this.progress = progress;

@@ -6,7 +6,7 @@ import java.util.Locale;
 enum Keyspace {
   SHARED(1),
   TENANT(2),
-  /// See [FollowedLoad].
+  /// See [FollowedWorkloads].
   FOLLOWED(3);
 
   private final int id;

@@ -8,20 +8,17 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.Range;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.it.cluster.TestSize;
+import dev.cairn.it.load.Load;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /// A bank, raw registers and a locked counter, whose users move to the other site when a write
 /// fence refuses one of them. They move together, because a fenced site still answers reads.
-final class MovingLoad implements AutoCloseable {
+final class MovingLoad extends Load {
   private static final Duration PAUSE = Duration.ofMillis(TestSize.of(400, 100));
   private static final String LOCKED_INCREMENTS = "locked increments";
 
@@ -29,16 +26,13 @@ final class MovingLoad implements AutoCloseable {
   private final Site second;
   private final SplittableRandom random;
   private final History history = new History();
-  private final Progress progress = new Progress();
-  private final List<Thread> threads = new ArrayList<>();
-  private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
   /// Each step holds the read lock.
   private final ReadWriteLock steps = new ReentrantReadWriteLock(true);
 
   private volatile Site current;
   private volatile boolean wasRefused;
-  private volatile boolean isStopping;
+  private int users;
 
   /// Starts on `first`.
   MovingLoad(Site first, Site second, SplittableRandom random) {
@@ -55,47 +49,31 @@ final class MovingLoad implements AutoCloseable {
       addUser(counter::workload);
     }
     addUser(user -> () -> Bank.MAIN.audit(user, user.snapshot(user.client().txn())));
-    addThread(this::moveIfRefused);
-    threads.forEach(Thread::start);
+    add("mover", PAUSE, this::moveIfRefused);
+    start();
   }
 
   private User user(int number, Site site) {
-    return new User(number, Role.WRITER, site.client(), random.split(), history, progress);
+    return new User(number, Role.WRITER, site.client(), random.split(), history, progress());
   }
 
   private void addUser(Function<User, Runnable> workload) {
-    int number = threads.size() + 1;
+    int number = ++users;
     var stepBySite =
         Map.of(
             first, workload.apply(user(number, first)),
             second, workload.apply(user(number, second)));
-    addThread(() -> {
-      steps.readLock().lock();
-      try {
-        attempt(stepBySite.get(current));
-      } finally {
-        steps.readLock().unlock();
-      }
-    });
-  }
-
-  private void addThread(Runnable step) {
-    Runnable loop =
+    add(
+        "user-" + number,
+        PAUSE,
         () -> {
+          steps.readLock().lock();
           try {
-            while (!isStopping) {
-              step.run();
-              Thread.sleep(PAUSE);
-            }
-          } catch (InterruptedException e) {
-            throw new AssertionError(e);
+            attempt(stepBySite.get(current));
+          } finally {
+            steps.readLock().unlock();
           }
-        };
-    threads.add(
-        Thread.ofPlatform()
-            .daemon()
-            .uncaughtExceptionHandler((_, thrown) -> failure.compareAndSet(null, thrown))
-            .unstarted(loop));
+        });
   }
 
   /// Tolerates conflicts, lost leases and the crashes of [Bank#transfers].
@@ -108,7 +86,7 @@ final class MovingLoad implements AutoCloseable {
       } else if (e.code() == ErrorCode.BUG || e instanceof RejectedException) {
         throw e;
       }
-      progress.count("errors: " + e.getClass().getSimpleName());
+      progress().count("errors: " + e.getClass().getSimpleName());
     }
   }
 
@@ -143,26 +121,15 @@ final class MovingLoad implements AutoCloseable {
 
   /// Waits until the users are on `site`, and every workload has written there.
   void awaitProgressOn(Site site) {
-    awaiting("the users move to " + site).failFast(this::rethrow).until(() -> site.equals(current));
-    var before = progress.counts();
+    awaiting("the users move to " + site).until(() -> site.equals(current));
+    var before = progress().counts();
     awaiting("every workload writes to " + site)
-        .failFast(this::rethrow)
-        .until(() -> progress.stalledSince(before).isEmpty());
+        .until(() -> progress().stalledSince(before).isEmpty());
   }
 
   /// Also waits for an increment, which can take until a lease of the old site has expired.
   void awaitLockedIncrement() {
-    long before = progress.counts().get(LOCKED_INCREMENTS);
-    awaiting("an increment under the lock")
-        .failFast(this::rethrow)
-        .until(() -> progress.counts().get(LOCKED_INCREMENTS) > before);
-  }
-
-  private void rethrow() {
-    var thrown = failure.get();
-    if (thrown != null) {
-      throw new AssertionError("the load has failed", thrown);
-    }
+    awaitMore(LOCKED_INCREMENTS, 1);
   }
 
   /// Reads everything from the current site, and checks the whole history.
@@ -173,19 +140,13 @@ final class MovingLoad implements AutoCloseable {
       var registers = User.names(user.client().raw().scan(Range.prefix(Registers.RAW)));
       history.addRegisterScan(0, from, History.now(), Registers.RAW, registers);
       Bank.MAIN.audit(user, user.snapshot(user.client().txn()));
-      rethrow();
+      check();
       assertThat(history.findAnomaly()).isEmpty();
     });
   }
 
   @Override
   public String toString() {
-    return history + "; " + progress.counts();
-  }
-
-  @Override
-  public void close() {
-    isStopping = true;
-    awaiting("the load stops").until(() -> threads.stream().noneMatch(Thread::isAlive));
+    return history + "; " + progress().counts();
   }
 }

@@ -66,7 +66,7 @@ final class MqttDevice implements AutoCloseable {
 
   /// Waits until each message is stored or kept, and replays those that the correction fits.
   void replay(CairnClient admin) {
-    var store = new DeviceStore(admin.raw(), GatewayLoad.PREFIX);
+    var store = new DeviceStore(admin.raw(), GatewayWorkload.PREFIX);
     RealCluster.awaiting("the gateway has every message")
         .untilAsserted(() -> assertStored(store, n -> n % KINDS == 0));
     var corrected = new Mapping(ConfigSource.toml("mapping", RULE.replace("f0", "f1")));
@@ -76,7 +76,7 @@ final class MqttDevice implements AutoCloseable {
   }
 
   void assertReplayed(CairnClient admin) {
-    assertStored(new DeviceStore(admin.raw(), GatewayLoad.PREFIX), n -> n % KINDS < 2);
+    assertStored(new DeviceStore(admin.raw(), GatewayWorkload.PREFIX), n -> n % KINDS < 2);
   }
 
   private void assertStored(DeviceStore store, IntPredicate isInHistory) {

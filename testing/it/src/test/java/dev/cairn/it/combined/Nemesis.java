@@ -10,6 +10,8 @@ import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.combined.Break.Timing;
 import dev.cairn.it.hosts.Network;
+import dev.cairn.it.load.Load;
+import dev.cairn.it.load.Progress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -43,13 +45,17 @@ final class Nemesis {
   private final Network network;
   private final SecuredSite cluster;
   private final RealCluster servers;
-  private final Load load;
+  private final AllFeaturesLoad load;
   private final Progress progress;
   private final SplittableRandom random;
   private final Set<Member> killed = new HashSet<>();
 
   Nemesis(
-      Network network, SecuredSite cluster, Load load, Progress progress, SplittableRandom random) {
+      Network network,
+      SecuredSite cluster,
+      AllFeaturesLoad load,
+      Progress progress,
+      SplittableRandom random) {
     this.network = network;
     this.cluster = cluster;
     this.servers = cluster.servers();
@@ -231,7 +237,7 @@ final class Nemesis {
 
   /// Fails if the load has failed, or a server has exited by itself.
   void assertHealthy() {
-    load.assertNoFailure();
+    load.check();
     assertThat(servers.members())
         .filteredOn(member -> !member.process().isAlive() && !killed.contains(member))
         .extracting(Member::name)

@@ -4,6 +4,7 @@ import dev.cairn.client.KvTransaction;
 import dev.cairn.client.Transactions;
 import dev.cairn.client.error.UndeterminedException;
 import dev.cairn.it.combined.InterceptedClient.Protocol;
+import dev.cairn.it.load.Progress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +36,7 @@ final class RecordedTransaction implements AutoCloseable {
   RecordedTransaction(User user, Protocol fastest, int writesBeforeCrash) {
     this.user = user;
     this.client = new InterceptedClient(user.client(), writesBeforeCrash);
-    this.transactions = client.transactions(fastest, Load.CALL_TIMEOUT, LOCK_TTL);
+    this.transactions = client.transactions(fastest, AllFeaturesLoad.CALL_TIMEOUT, LOCK_TTL);
     this.isPessimistic = user.random().nextInt(5) < 2;
     this.isSerializable = !isPessimistic && user.random().nextBoolean();
     this.transaction =

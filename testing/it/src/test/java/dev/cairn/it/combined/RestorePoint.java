@@ -80,7 +80,7 @@ record RestorePoint(
         .allMatch(key ->
             key.startsWith(Registers.RAW)
                 || key.equals(FunctionCounter.KEY)
-                || key.startsWith(GatewayLoad.PREFIX)
+                || key.startsWith(GatewayWorkload.PREFIX)
                 || (keyspace == Keyspace.FOLLOWED && key.startsWith(StandbyRawKeys.PREFIX)));
   }
 }

@@ -15,14 +15,13 @@ import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.hosts.HostPlacement;
 import dev.cairn.it.hosts.NetworkExtension;
 import dev.cairn.it.hosts.Zones;
+import dev.cairn.it.load.Load;
 import dev.cairn.net.placement.PdClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -55,7 +54,6 @@ final class ThreeZonesIT {
   private final AtomicLong longestPauseNanos = new AtomicLong();
   private final AtomicLongArray calls = new AtomicLongArray(CALLERS);
   private volatile boolean hasOpenedBreaker;
-  private volatile boolean isStopping;
 
   @AutoClose
   private final RealCluster cluster =
@@ -77,15 +75,13 @@ final class ThreeZonesIT {
     try (var zones = new Zones(HOSTS.network(), 3, 1)) {
       start(zones);
       try (var client = CairnClient.connect(cluster.pdAddresses())) {
-        try (var callers = Executors.newFixedThreadPool(CALLERS)) {
-          try {
-            startLoad(client, callers);
-            assertQuiet();
-            reporter.publishEntry("longest call without a fault", takeLongestPause());
-            loseAndRestoreZone(zones, reporter);
-          } finally {
-            isStopping = true;
-          }
+        try (var load = new Load()) {
+          startLoad(client, load);
+          assertQuiet();
+          reporter.publishEntry("longest call without a fault", takeLongestPause());
+          loseAndRestoreZone(zones, reporter);
+          load.stop();
+          load.check();
         }
         long start = History.now();
         var raw = User.names(client.raw().scan(Range.prefix(Registers.RAW)));
@@ -113,7 +109,6 @@ final class ThreeZonesIT {
     cluster.start();
     cluster.awaitReady();
     split();
-
     for (var pd : cluster.pds()) {
       RealCluster.awaiting("the label of " + pd.name())
           .untilAsserted(() ->
@@ -139,29 +134,28 @@ final class ThreeZonesIT {
     }
   }
 
-  private void startLoad(CairnClient client, Executor callers) {
+  private void startLoad(CairnClient client, Load load) {
     var registers = List.of(new Registers(Registers.RAW), new Registers(Registers.TRANSACTIONAL));
-    var progress = new Progress();
     for (int i = 0; i < CALLERS; i++) {
-      var user = new User(i, Role.WRITER, client, new SplittableRandom(i), history, progress);
+      var user =
+          new User(i, Role.WRITER, client, new SplittableRandom(i), history, load.progress());
       var step = registers.get(i % 2).workload(user);
-      callers.execute(() -> repeat(user, step));
+      var waitingSince = new AtomicLong(History.now());
+      load.add("caller-" + i, () -> call(user, step, waitingSince));
     }
+    load.start();
   }
 
-  private void repeat(User user, Runnable step) {
-    long waitingSince = History.now();
-    while (!isStopping) {
-      boolean isServed = attempt(step);
-      longestPauseNanos.accumulateAndGet(History.now() - waitingSince, Math::max);
-      if (user.client().breakerStates().containsValue(BreakerState.OPEN)) {
-        hasOpenedBreaker = true;
-      }
-      Load.sleep(Duration.ofMillis(user.random().nextInt(200)));
-      if (isServed) {
-        calls.incrementAndGet(user.number());
-        waitingSince = History.now();
-      }
+  private void call(User user, Runnable step, AtomicLong waitingSince) {
+    boolean isServed = attempt(step);
+    longestPauseNanos.accumulateAndGet(History.now() - waitingSince.get(), Math::max);
+    if (user.client().breakerStates().containsValue(BreakerState.OPEN)) {
+      hasOpenedBreaker = true;
+    }
+    Load.sleep(Duration.ofMillis(user.random().nextInt(200)));
+    if (isServed) {
+      calls.incrementAndGet(user.number());
+      waitingSince.set(History.now());
     }
   }
 

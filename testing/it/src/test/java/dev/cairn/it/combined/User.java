@@ -7,6 +7,7 @@ import dev.cairn.client.KeyValue;
 import dev.cairn.client.KvSnapshot;
 import dev.cairn.client.Transactions;
 import dev.cairn.client.policy.ReadMode;
+import dev.cairn.it.load.Progress;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +62,7 @@ record User(
   /// The name of a key's value.
   static String name(String key, byte[] value) {
     if (key.contains(LockedCounter.PREFIX)
-        || key.contains(GatewayLoad.PREFIX)
+        || key.contains(GatewayWorkload.PREFIX)
         || key.contains(HttpCounter.PREFIX)) {
       return HexFormat.of().formatHex(value);
     }

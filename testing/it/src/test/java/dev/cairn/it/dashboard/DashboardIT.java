@@ -7,15 +7,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
+import dev.cairn.client.CairnClient;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Ctl;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.PauseMonitor;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.load.Load;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
@@ -86,9 +89,8 @@ final class DashboardIT {
 
   @AutoClose private static Browser browser;
 
-  @SuppressWarnings("UnusedVariable") // Runs until JUnit closes it.
-  @AutoClose
-  private static SkewedLoad load;
+  private static final Load LOAD = new Load();
+  private static CairnClient loadClient;
 
   private static int disturbedTests;
 
@@ -102,8 +104,32 @@ final class DashboardIT {
     assertThat(labels.code()).as(labels.output()).isZero();
     cluster.splitAndScatter(SPLIT_KEYS);
     Ctl.run(cluster, "split", "--txn", "~").assertSuccess();
-    load = new SkewedLoad(cluster.pdAddresses(), WRITTEN_KEY, READ_KEY);
+    startLoad(cluster);
     browser = new Browser();
+  }
+
+  /// A light load that writes one key and reads another.
+  private static void startLoad(RealCluster cluster) {
+    var value = "v".repeat(8192);
+    loadClient = cluster.cairnClient().connect();
+    loadClient.raw().put(READ_KEY, value);
+    LOAD.add(
+        "skewed",
+        Duration.ofMillis(160),
+        () -> {
+          // A call that fails with a killed store does not end the load.
+          LOAD.attempt("writes", () -> loadClient.raw().put(WRITTEN_KEY, value));
+          LOAD.attempt("reads", () -> loadClient.raw().get(READ_KEY));
+        });
+    LOAD.start();
+  }
+
+  @AfterAll
+  static void stopLoad() {
+    // The client first, which ends a call that waits for a killed store.
+    try (LOAD) {
+      loadClient.close();
+    }
   }
 
   @BeforeEach

@@ -8,6 +8,7 @@ import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.load.Load;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,10 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
-import java.util.SplittableRandom;
-import java.util.concurrent.Executors;
-import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -31,7 +29,8 @@ import org.tikv.shade.com.google.protobuf.ByteString;
 @Tag("soak")
 final class DiskFaultIT {
   private static final Path REPORT = Path.of("target", "disk-faults.txt");
-  private static final int REGIONS = 18;
+  private static final String CALLS = "calls";
+private static final int REGIONS = 18;
   private static final int KEYS_PER_REGION = 2_000;
   private static final int CLIENTS = 16;
   private static final ByteString VALUE = ByteString.copyFrom(new byte[1_000]);
@@ -44,12 +43,10 @@ final class DiskFaultIT {
               // The cache is smaller than the data, so that gets read SST files.
               .storeSettings("storage.block-cache.capacity=16MiB"));
 
-  private final LongAdder completed = new LongAdder();
-  private final LongAdder errors = new LongAdder();
-  private final LongAdder wrongValues = new LongAdder();
+  private final Load load = new Load();
   private final List<String> report =
       new ArrayList<>(List.of("each second: operations/leaders on the store/its readiness"));
-  private volatile boolean stopping;
+  
 
   private static ByteString key(int number) {
     return ByteString.copyFromUtf8("key" + (1_000_000 + number));
@@ -58,11 +55,13 @@ final class DiskFaultIT {
   @Test
   void leadersLeaveAFaultyDiskButNotEquallySlowOnes() throws IOException, InterruptedException {
     var cluster = CLUSTER.cluster();
-    load(cluster);
+    fill(cluster);
     try (var client = OfficialClient.connectWithDefaults(cluster.pdAddresses());
-        var threads = Executors.newFixedThreadPool(CLIENTS)) {
-      try {
-        IntStream.range(0, CLIENTS).forEach(_ -> threads.execute(() -> work(client)));
+        load) {
+for (int i = 0; i < CLIENTS; i++) {
+load.addThrottled("client-" + i, () -> load.attempt(CALLS, () -> call(client)));
+}
+load.start();
         Thread.sleep(Duration.ofSeconds(30));
         failAllDisks("200");
         failAllDisks("all");
@@ -72,14 +71,12 @@ final class DiskFaultIT {
         cluster.pd().process().kill();
         // If reads hang too, this client drops its cached routes and needs PD.
         failOneDisk("writes hang while PD is down", "hang");
-      } finally {
-        stopping = true;
-      }
+      
     }
-    assertThat(wrongValues.sum()).isZero();
+    load.check();
   }
 
-  private static void load(RealCluster cluster) {
+  private static void fill(RealCluster cluster) {
     cluster.splitAndScatter(
         IntStream.range(1, REGIONS)
             .mapToObj(region -> key(region * KEYS_PER_REGION).toStringUtf8())
@@ -96,22 +93,15 @@ final class DiskFaultIT {
     }
   }
 
-  private void work(OfficialClient client) {
-    var random = new SplittableRandom();
-    while (!stopping) {
-      var key = key(random.nextInt(REGIONS * KEYS_PER_REGION));
-      try {
-        if (random.nextBoolean()) {
-          client.raw().put(key, VALUE);
-        } else if (!client.raw().get(key).equals(Optional.of(VALUE))) {
-          wrongValues.increment();
-        }
-        completed.increment();
-      } catch (RuntimeException _) {
-        errors.increment();
-      }
-    }
-  }
+private static void call(OfficialClient client) {
+var random = ThreadLocalRandom.current();
+var key = key(random.nextInt(REGIONS * KEYS_PER_REGION));
+if (random.nextBoolean()) {
+client.raw().put(key, VALUE);
+} else {
+assertThat(client.raw().get(key)).as(key.toStringUtf8()).contains(VALUE);
+}
+}
 
   private static void failAllDisks(String mode) throws IOException, InterruptedException {
     var stores = CLUSTER.cluster().stores();
@@ -138,14 +128,14 @@ final class DiskFaultIT {
             .max(Comparator.comparingInt(Member::leaders))
             .orElseThrow();
     report.add(fault + "\n  before: " + sample(store, 5));
-    errors.reset();
+    long errors = load.progress().of(Load.FAILED_CALLS);
     Files.writeString(flag(store), mode);
-    report.add("  during: " + sample(store, 12) + "\n  errors: " + errors.sum());
+    report.add("  during: " + sample(store, 12));
+report.add("  errors: " + (load.progress().of(Load.FAILED_CALLS) - errors));
     Files.write(REPORT, report);
     awaitDiskCheck(store, 503);
     RealCluster.awaiting("no leader on " + store.name()).until(() -> store.leaders() == 0);
-    long before = completed.sum();
-    RealCluster.awaiting("requests succeed").until(() -> completed.sum() > before + 1_000);
+    load.awaitMore(CALLS, 1_001);
     Files.delete(flag(store));
     awaitDiskCheck(store, 200);
   }
@@ -154,15 +144,12 @@ final class DiskFaultIT {
   private List<String> sample(Member store, int seconds) throws InterruptedException {
     var samples = new ArrayList<String>();
     long start = System.nanoTime();
-    completed.reset();
+    long before = load.progress().of(CALLS);
     for (int second = 1; second <= seconds; second++) {
       Thread.sleep(Duration.ofSeconds(second).minusNanos(System.nanoTime() - start));
-      samples.add(
-          completed.sumThenReset()
-              + "/"
-              + store.leaders()
-              + "/"
-              + store.status("/ready/disk-latency"));
+      long calls = load.progress().of(CALLS);
+samples.add((calls - before) + "/" + store.leaders() + "/" + store.status("/ready/disk-latency"));
+before = calls;
     }
     return samples;
   }

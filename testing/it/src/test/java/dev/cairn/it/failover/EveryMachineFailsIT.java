@@ -36,15 +36,12 @@ final class EveryMachineFailsIT {
   void clientsMakeProgressAndNothingIsLost(TestReporter reporter) {
     long seed = Long.getLong("it.seed", System.nanoTime());
     var cluster = CLUSTER.cluster();
-    var addresses = cluster.pds().stream().map(Member::address).toList();
     try (var client = OfficialClient.connectAtomicWithShortTimeout(cluster.pdAddresses());
-        var timestamps = new TimestampLoad(cluster.channels(), addresses);
+        var timestamps = new TimestampLoad(cluster);
         var load = new RecordedLoad(client.raw(), seed, THREADS)) {
       load.start();
       for (var member : cluster.members()) {
-        long before = load.completedCalls();
-        RealCluster.awaiting("calls before the kill")
-            .until(() -> load.completedCalls() > before + THREADS);
+        load.awaitMore(RecordedLoad.CALLS, THREADS + 1);
         member.process().kill();
         awaitProgress(member.name() + " is killed", load, timestamps);
         cluster.start();
@@ -73,9 +70,10 @@ final class EveryMachineFailsIT {
   /// Waits until clients make progress and PD allocates timestamps despite the fault.
   private void awaitProgress(String event, RecordedLoad load, TimestampLoad timestamps) {
     long faultNanos = System.nanoTime();
-    long enough = load.completedCalls() + CALLS_PER_FAULT;
-    RealCluster.awaiting("responses after " + event)
-        .until(() -> load.completedCalls() >= enough && timestamps.hasProgressedSince(faultNanos));
+    load.awaitMore(RecordedLoad.CALLS, CALLS_PER_FAULT);
+    timestamps
+        .awaiting("a timestamp after " + event)
+        .until(() -> timestamps.hasProgressedSince(faultNanos));
     recoveryTimes.add(event + ": " + Duration.ofNanos(System.nanoTime() - faultNanos).toMillis());
   }
 

@@ -46,15 +46,14 @@ final class LeaderKillIT {
             new RegisterLoad(client.raw(), "round-" + repetition.getCurrentRepetition(), 6, 3)) {
       load.start();
       LoadThrottle.atFullSpeed(() ->
-          RealCluster.awaiting("writes before the kill").until(() -> load.acknowledged() > 500));
+          load.awaitMore(RegisterLoad.WRITES, 501));
       var leader = cluster.awaitLeader(ByteString.EMPTY);
       LoadThrottle.atFullSpeed(() -> {
-        long before = load.acknowledged();
-        RealCluster.awaiting("more writes").until(() -> load.acknowledged() > before + 20);
+        load.awaitMore(RegisterLoad.WRITES, 21);
         leader.process().kill();
       });
       long killed = System.nanoTime();
-      RealCluster.awaiting("every writer writes again")
+      load.awaiting("every writer writes again")
           .atMost(RECOVERY_TIMEOUT)
           .until(() -> load.hasProgressedSince(killed));
       var outage = Duration.ofNanos(System.nanoTime() - killed);
@@ -64,7 +63,7 @@ final class LeaderKillIT {
       leader.process().start();
       cluster.awaitReplicated();
       long restarted = System.nanoTime();
-      RealCluster.awaiting("every writer writes with the killed store back")
+      load.awaiting("every writer writes with the killed store back")
           .until(() -> load.hasProgressedSince(restarted));
       load.stop();
       load.checkAll(client.raw());

@@ -65,7 +65,7 @@ final class LinearizabilityIT {
       for (var faultCase : shuffledFaultCases(random)) {
         runFault(cluster, load, faultCase, random);
       }
-      awaitMoreCalls(load, Math.max(500, CALLS_MIN - load.completedCalls()));
+      awaitMoreCalls(load, Math.max(500, CALLS_MIN - load.progress().of(RecordedLoad.CALLS)));
       load.stop();
       history = load.history();
       reporter.publishEntry("history", load.toString());
@@ -132,10 +132,7 @@ final class LinearizabilityIT {
   }
 
   private static void awaitMoreCalls(RecordedLoad load, long more) {
-    long enough = load.completedCalls() + more;
-    LoadThrottle.atFullSpeed(() ->
-        RealCluster.awaiting(more + " more responses")
-            .until(() -> load.completedCalls() >= enough));
+    LoadThrottle.atFullSpeed(() -> load.awaitMore(RecordedLoad.CALLS, more));
   }
 
   private static long count(

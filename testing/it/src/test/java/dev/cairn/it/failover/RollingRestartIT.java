@@ -1,7 +1,5 @@
 package dev.cairn.it.failover;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.OfficialClient;
@@ -33,37 +31,19 @@ final class RollingRestartIT {
   @Test
   void clientsSeeNoErrors(TestReporter reporter) {
     var cluster = CLUSTER.cluster();
-    try (var client = OfficialClient.connect(cluster.pdAddresses())) {
-      var users =
-          IntStream.range(0, USERS)
-              .mapToObj(user -> PrivateKeysLoad.start(client.raw(), user))
-              .toList();
-      try {
-        awaitCalls(users);
-        for (var member : cluster.members()) {
-          member.process().stop(RealCluster.DEADLINE);
-          cluster.start();
-          // The documented rolling restart procedure.
-          cluster.awaitReady(member);
-          awaitCalls(users);
-        }
-      } finally {
-        users.forEach(PrivateKeysLoad::close);
+    try (var client = OfficialClient.connect(cluster.pdAddresses());
+        var load = new PrivateKeysLoad(client.raw(), IntStream.range(0, USERS))) {
+      load.awaitMore(PrivateKeysLoad.CALLS, CALLS_BETWEEN);
+      for (var member : cluster.members()) {
+        member.process().stop(RealCluster.DEADLINE);
+        cluster.start();
+        // The documented rolling restart procedure.
+        cluster.awaitReady(member);
+        load.awaitMore(PrivateKeysLoad.CALLS, CALLS_BETWEEN);
       }
-      assertThat(users).flatMap(PrivateKeysLoad::errors).isEmpty();
-      reporter.publishEntry("calls without an error", "" + done(users));
+      load.stop();
+      load.check();
+      reporter.publishEntry("load", load.toString());
     }
-  }
-
-  private static long done(List<PrivateKeysLoad> users) {
-    return users.stream().mapToLong(PrivateKeysLoad::completedCalls).sum();
-  }
-
-  /// Also returns after an error, because a failed workload may have stopped.
-  private static void awaitCalls(List<PrivateKeysLoad> users) {
-    long enough = done(users) + CALLS_BETWEEN;
-    RealCluster.awaiting(CALLS_BETWEEN + " more calls")
-        .until(() ->
-            done(users) >= enough || users.stream().anyMatch(user -> !user.errors().isEmpty()));
   }
 }

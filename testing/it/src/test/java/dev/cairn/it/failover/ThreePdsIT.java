@@ -49,21 +49,22 @@ final class ThreePdsIT {
   private static List<Long> failLeader(Consumer<Member> fault, int rounds, Duration faultDuration) {
     var cluster = CLUSTER.cluster();
     cluster.start();
-    var addresses = cluster.pds().stream().map(Member::address).toList();
+    
     var outages = new ArrayList<Long>();
     try (var client = cluster.client();
-        var load = new RegisterLoad(client.raw(), "pds-" + System.nanoTime(), 4, 2).start();
-        var timestamps = new TimestampLoad(cluster.channels(), addresses)) {
+        var load = new RegisterLoad(client.raw(), "pds-" + System.nanoTime(), 4, 2);
+        var timestamps = new TimestampLoad(cluster)) {
+load.start();
       for (int round = 0; round < rounds; round++) {
         var regions = RealCluster.retrying("the Regions", cluster.pdView()::regions).size();
         var leader = cluster.awaitPdLeader();
         fault.accept(leader);
         long faultNanos = System.nanoTime();
-        RealCluster.awaiting("timestamps without " + leader.name())
+        timestamps.awaiting("timestamps without " + leader.name())
             .atMost(TSO_RECOVERY_TIMEOUT)
             .until(() -> timestamps.hasProgressedSince(faultNanos));
         outages.add(Duration.ofNanos(System.nanoTime() - faultNanos).toMillis());
-        RealCluster.awaiting("writes during the fault")
+        load.awaiting("writes during the fault")
             .until(() -> load.hasProgressedSince(faultNanos));
         // A new leader serves timestamps before anything else.
         RealCluster.awaiting("all Regions, known to the new leader")

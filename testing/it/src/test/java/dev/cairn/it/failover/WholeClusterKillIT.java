@@ -37,9 +37,10 @@ final class WholeClusterKillIT {
     var timestampBefore = new AtomicLong();
     try (var client = OfficialClient.connectWithShortTimeout(cluster.pd().address());
         var running = new RegisterLoad(client.raw(), name, 8, 2)) {
-      load = running.start();
+      load = running;
+running.start();
       LoadThrottle.atFullSpeed(() -> {
-        RealCluster.awaiting("writes before the kill").until(() -> running.acknowledged() > 1_000);
+        running.awaitMore(RegisterLoad.WRITES, 1_001);
         timestampBefore.set(client.timestamp());
         cluster.members().forEach(member -> member.process().sendKill());
       });

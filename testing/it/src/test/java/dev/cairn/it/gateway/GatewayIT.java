@@ -17,6 +17,7 @@ import dev.cairn.it.cluster.Http;
 import dev.cairn.it.cluster.Openssl;
 import dev.cairn.it.cluster.Prometheus;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.load.Load;
 import dev.cairn.net.port.FreePorts;
 import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.common.Attributes;
@@ -29,6 +30,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
@@ -36,10 +38,8 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.eclipse.milo.opcua.stack.core.types.builtin.StatusCode;
@@ -237,24 +237,22 @@ final class GatewayIT {
     awaitText("/ready", "cairn: ok\nmqtt: ok");
     var count = new AtomicInteger();
     var undecodable = new AtomicInteger();
-    var isDone = new AtomicBoolean();
-    var load =
-        CompletableFuture.runAsync(() -> {
-          while (!isDone.get()) {
+    try (var load = new Load()) {
+      load.add(
+          "devices",
+          Duration.ofMillis(100),
+          () -> {
             publishAll(count, DEVICES);
             publish(
                     "meters/bad",
                     Integer.toString(undecodable.getAndIncrement()).repeat(11).getBytes(UTF_8))
                 .join();
-            LockSupport.parkNanos(100_000_000);
-          }
-        });
-    try {
+          });
+      load.start();
       killUnderLoad();
-    } finally {
-      isDone.set(true);
+      load.stop();
+      load.check();
     }
-    load.join();
     // A backlog of several times what the gateway holds.
     gateway.kill();
     for (int i = 0; i < 30; i++) {

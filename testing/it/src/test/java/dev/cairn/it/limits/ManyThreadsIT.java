@@ -65,7 +65,7 @@ final class ManyThreadsIT {
       cluster.awaitServing(store, RealCluster.DEADLINE);
       awaitProgress(registers, bank);
       registers.stop();
-      bank.check();
+      bank.stopAndCheck();
       assertThat(LinearizabilityChecker.findAnomaly(registers.history())).isEmpty();
       reporter.publishEntry("load", registers + "; " + bank);
     }
@@ -88,10 +88,12 @@ final class ManyThreadsIT {
   }
 
   private static void awaitProgress(RecordedLoad registers, OfficialBank bank) {
-    long enough = registers.completedCalls() + CALLS_PER_ROUND;
+    long enough = registers.progress().of(RecordedLoad.CALLS) + CALLS_PER_ROUND;
     LoadThrottle.atFullSpeed(() -> {
       bank.awaitProgress();
-      RealCluster.awaiting("more responses").until(() -> registers.completedCalls() >= enough);
+      registers
+          .awaiting("more responses")
+          .until(() -> registers.progress().of(RecordedLoad.CALLS) >= enough);
     });
   }
 }

@@ -8,15 +8,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import kvproto.metapb.Region;
 import org.tikv.kvproto.Kvrpcpb.KvPair;
 import org.tikv.raw.RawKVClient;
@@ -26,7 +22,10 @@ import org.tikv.shade.com.google.protobuf.ByteString;
 /// reads them back. Pairs are derived from their numbers, so none is kept in memory.
 ///
 /// A failed batch is expected under faults; a lost acknowledged one is a bug.
-public final class BatchPutLoad implements AutoCloseable {
+public final class BatchPutLoad extends Load {
+  /// The event of an acknowledged batch.
+  public static final String BATCHES = "batches";
+
   private static final int BATCH = 500;
 
   /// [#deleteMost] keeps one pair in this many.
@@ -42,27 +41,20 @@ public final class BatchPutLoad implements AutoCloseable {
 
   private final RawKVClient client;
   private final int pairs;
-  private final AtomicInteger nextBatch = new AtomicInteger();
-  private final AtomicLong acknowledged = new AtomicLong();
-  private final AtomicLong failedCalls = new AtomicLong();
-  private final Queue<String> failures = new ConcurrentLinkedQueue<>();
-  private final Queue<Throwable> uncaught = new ConcurrentLinkedQueue<>();
-  private final List<Thread> threads = new ArrayList<>();
-  private volatile boolean stopping;
+  private final List<Integer> batchNumbers;
   private volatile boolean mostDeleted;
-  private int allowed;
+  private volatile int allowed;
 
   /// Creates the threads without starting them.
   public BatchPutLoad(RawKVClient client, int pairs, int threadCount) {
+    super(new Progress(), Duration.ofMinutes(2));
     this.client = client;
     this.pairs = pairs;
     this.allowed = pairs;
+    this.batchNumbers = IntStream.range(0, Math.ceilDiv(pairs, BATCH)).boxed().toList();
+    var pending = new ConcurrentLinkedQueue<>(batchNumbers);
     for (int i = 0; i < threadCount; i++) {
-      threads.add(
-          Thread.ofPlatform()
-              .name("loader-" + i)
-              .uncaughtExceptionHandler((_, thrown) -> uncaught.add(thrown))
-              .unstarted(this::load));
+      addConsumer("loader-" + i, pending, this::load);
     }
   }
 
@@ -93,49 +85,26 @@ public final class BatchPutLoad implements AutoCloseable {
         .toByteArray();
   }
 
-  /// Starts the threads.
-  public BatchPutLoad start() {
-    threads.forEach(Thread::start);
-    return this;
-  }
-
   /// Makes the load pause after `upTo` pairs until the limit is raised. There is no limit
   /// initially.
-  public synchronized void allow(int upTo) {
+  public void allow(int upTo) {
     allowed = upTo;
-    notifyAll();
-  }
-
-  private synchronized void awaitAllowed(int batch) {
-    try {
-      while (!stopping && batch * BATCH >= allowed) {
-        wait();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(e);
-    }
   }
 
   /// Deletes most pairs, retrying each batch until it is acknowledged.
   public void deleteMost() {
-    for (int next = 0; next < batches(); next++) {
+    for (int next : batchNumbers) {
       var keys =
           batch(next).stream().filter(number -> !isKept(number)).map(BatchPutLoad::key).toList();
-      while (!delete(keys)) {
-        failedCalls.incrementAndGet();
-      }
+      untilAcknowledged("deletions", () -> client.batchDelete(new ArrayList<>(keys)));
     }
     mostDeleted = true;
   }
 
-  private boolean delete(List<ByteString> keys) {
-    try {
-      client.batchDelete(new ArrayList<>(keys));
-      return true;
-    } catch (RuntimeException failed) {
-      failures.add(causes(failed));
-      return false;
+  private void untilAcknowledged(String event, Runnable call) {
+    boolean isAcknowledged = false;
+    while (!isAcknowledged && !isStopping()) {
+      isAcknowledged = attempt(event, call);
     }
   }
 
@@ -153,93 +122,32 @@ public final class BatchPutLoad implements AutoCloseable {
     return IntStream.range(from, Math.min(from + BATCH, pairs)).boxed().toList();
   }
 
-  private int batches() {
-    return (pairs + BATCH - 1) / BATCH;
-  }
-
-  private void load() {
-    for (int next = nextBatch.getAndIncrement();
-        next < batches() && !stopping;
-        next = nextBatch.getAndIncrement()) {
-      awaitAllowed(next);
-      Map<ByteString, ByteString> batch = new LinkedHashMap<>();
-      batch(next).forEach(number -> batch.put(key(number), value(number)));
-      while (!stopping && !put(batch)) {
-        failedCalls.incrementAndGet();
-      }
+  private void load(int next) {
+    while (!isStopping() && next * BATCH >= allowed) {
+      sleep(Duration.ofMillis(10));
     }
-  }
-
-  private boolean put(Map<ByteString, ByteString> batch) {
-    try {
-      client.batchPut(batch);
-      acknowledged.addAndGet(batch.size());
-      return true;
-    } catch (RuntimeException failed) {
-      failures.add(causes(failed));
-      return false;
-    }
-  }
-
-  /// How many pairs were acknowledged so far.
-  public long acknowledged() {
-    return acknowledged.get();
-  }
-
-  /// A summary of the failed calls.
-  public String failures() {
-    return failedCalls + " calls failed: " + failures.stream().distinct().limit(20).toList();
-  }
-
-  /// Whether all writer threads have ended.
-  public boolean isDone() {
-    return threads.stream().noneMatch(Thread::isAlive);
+    Map<ByteString, ByteString> batch = new LinkedHashMap<>();
+    batch(next).forEach(number -> batch.put(key(number), value(number)));
+    untilAcknowledged(BATCHES, () -> client.batchPut(batch));
   }
 
   /// Waits until all are acknowledged.
   public void await(Duration atMost) {
-    long deadline = System.nanoTime() + atMost.toNanos();
-    for (Thread thread : threads) {
-      join(thread, Duration.ofNanos(Math.max(1, deadline - System.nanoTime())));
-    }
-    assertThat(uncaught).isEmpty();
-    assertThat(acknowledged())
-        .as("acknowledged within " + atMost + "; " + failures())
-        .isEqualTo(pairs);
-  }
-
-  private static void join(Thread thread, Duration atMost) {
-    try {
-      thread.join(atMost);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(e);
-    }
+    awaitEnd(atMost);
+    check();
+    assertThat(progress().of(BATCHES)).as("%s", this).isEqualTo(batchNumbers.size());
   }
 
   /// Reads all keys in parallel and asserts that exactly the expected pairs exist.
   public void checkAll(int threadCount) {
-    var next = new AtomicInteger();
     var found = new AtomicLong();
     var mismatches = new ConcurrentLinkedQueue<String>();
-    var readers = new ArrayList<Thread>();
-    for (int i = 0; i < threadCount; i++) {
-      readers.add(
-          Thread.ofPlatform()
-              .uncaughtExceptionHandler((_, thrown) -> uncaught.add(thrown))
-              .start(() -> {
-                for (int at = next.getAndIncrement(); at < batches(); at = next.getAndIncrement()) {
-                  found.addAndGet(check(batch(at), mismatches));
-                }
-              }));
-    }
-    readers.forEach(reader -> join(reader, Duration.ofHours(1)));
-    assertThat(uncaught).isEmpty();
+    forEach(batchNumbers, threadCount, at -> found.addAndGet(compare(batch(at), mismatches)));
     assertThat(mismatches).isEmpty();
     assertThat(found.get()).isEqualTo(expectedPairs());
   }
 
-  private int check(List<Integer> numbers, Queue<String> mismatches) {
+  private int compare(List<Integer> numbers, Queue<String> mismatches) {
     Map<ByteString, ByteString> expected = new LinkedHashMap<>();
     for (int number : numbers) {
       if (!mostDeleted || isKept(number)) {
@@ -264,28 +172,13 @@ public final class BatchPutLoad implements AutoCloseable {
         return client.batchGet(new ArrayList<>(keys));
       } catch (RuntimeException failed) {
         if (attempt == READ_ATTEMPTS) {
-          throw new AssertionError("a read failed: " + causes(failed), failed);
+          throw new AssertionError("a read failed", failed);
         }
       }
     }
   }
 
-  /// Joins the cause chain, since only the innermost causes are informative.
-  private static String causes(Throwable failed) {
-    return Stream.iterate(failed, Objects::nonNull, Throwable::getCause)
-        .map(String::valueOf)
-        .collect(Collectors.joining("; because "));
-  }
-
   private static String text(ByteString key) {
     return key.toString(US_ASCII);
-  }
-
-  /// Stops the threads.
-  @Override
-  public void close() {
-    stopping = true;
-    allow(pairs);
-    threads.stream().filter(Thread::isAlive).forEach(thread -> join(thread, Duration.ofMinutes(2)));
   }
 }

@@ -1,28 +1,20 @@
 package dev.cairn.it.load;
 
+import static dev.cairn.it.cluster.RealCluster.awaiting;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.it.cluster.LoadThrottle;
 import dev.cairn.it.cluster.OfficialClient;
-import dev.cairn.it.cluster.RealCluster;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 import org.tikv.shade.com.google.protobuf.ByteString;
 import org.tikv.txn.KVClient;
 
 /// A bank workload on the official client: transfers between accounts in several Regions, while a
 /// reader checks that the total never changes.
-public final class OfficialBank implements AutoCloseable {
+public final class OfficialBank extends Load {
   private static final int ACCOUNTS = 12;
   private static final int INITIAL_BALANCE = 100;
   private static final int TRANSFER_THREADS = 4;
@@ -33,13 +25,6 @@ public final class OfficialBank implements AutoCloseable {
   private final OfficialClient client;
   private final KVClient reader;
   private final List<String> accounts;
-  private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final AtomicBoolean stopping = new AtomicBoolean();
-  private final AtomicInteger transfers = new AtomicInteger();
-  private final AtomicInteger sums = new AtomicInteger();
-  private final AtomicInteger failures = new AtomicInteger();
-  private final AtomicReference<String> lastFailure = new AtomicReference<>("none");
-  private final AtomicReference<@Nullable String> violation = new AtomicReference<>();
 
   /// Creates the accounts, cycling through `prefixes` for their keys.
   public OfficialBank(OfficialClient client, List<String> prefixes) {
@@ -54,29 +39,11 @@ public final class OfficialBank implements AutoCloseable {
     new OfficialTransaction(client, client.timestamp(), opened, LOCK_TTL_MILLIS)
         .prewrite()
         .commit();
-  }
-
-  /// Starts the transfer threads and the thread that checks the total.
-  public void start() {
+    // A conflict or a timeout is allowed, and neither may change the total.
     for (int i = 0; i < TRANSFER_THREADS; i++) {
-      var _ = repeat(this::transfer);
+      addThrottled("transfers-" + i, () -> attempt("transfers", this::transfer));
     }
-    var _ = repeat(this::checkTotal);
-  }
-
-  private Future<?> repeat(Runnable work) {
-    return threads.submit(() -> {
-      while (!stopping.get()) {
-        LoadThrottle.pauseBetweenCalls();
-        try {
-          work.run();
-        } catch (RuntimeException failure) {
-          // A conflict or a timeout. Both are allowed, and neither may change the total.
-          failures.incrementAndGet();
-          lastFailure.set(failure.toString());
-        }
-      }
-    });
+    addThrottled("sums", () -> attempt("sums", this::checkTotal));
   }
 
   private void transfer() {
@@ -94,7 +61,6 @@ public final class OfficialBank implements AutoCloseable {
         .withShortBackoff()
         .prewrite()
         .commit();
-    transfers.incrementAndGet();
   }
 
   private int balance(String account, long at) {
@@ -112,39 +78,23 @@ public final class OfficialBank implements AutoCloseable {
   private void checkTotal() {
     long now = client.timestamp();
     int sum = accounts.stream().mapToInt(account -> balance(account, now)).sum();
-    if (sum != ACCOUNTS * INITIAL_BALANCE) {
-      violation.compareAndSet(null, "at " + now + " the total was " + sum);
-    }
-    sums.incrementAndGet();
+    assertThat(sum).as("the total at %d", now).isEqualTo(ACCOUNTS * INITIAL_BALANCE);
   }
 
   /// Waits for more transfers and more checks of the total.
   public void awaitProgress() {
-    int moved = transfers.get();
-    int added = sums.get();
-    RealCluster.awaiting("more transfers and checks of the total")
-        .until(() -> transfers.get() > moved + TRANSFER_THREADS && sums.get() > added + 1);
+    long moved = progress().of("transfers");
+    long added = progress().of("sums");
+    awaiting("more transfers and checks of the total")
+        .until(() ->
+            progress().of("transfers") > moved + TRANSFER_THREADS
+                && progress().of("sums") > added + 1);
   }
 
   /// Stops the workload and asserts that the total never changed.
-  public void check() {
-    stopping.set(true);
-    threads.close();
+  public void stopAndCheck() {
+    stop();
+    check();
     checkTotal();
-    assertThat(violation.get()).isNull();
-  }
-
-  @Override
-  public void close() {
-    stopping.set(true);
-    threads.shutdownNow();
-    // Waits, so that no thread outlives the client and the cluster.
-    threads.close();
-  }
-
-  @Override
-  public String toString() {
-    return "%s transfers, %s sums, %s failures, the last: %s"
-        .formatted(transfers, sums, failures, lastFailure);
   }
 }

@@ -2,7 +2,6 @@ package dev.cairn.it.load;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
-import dev.cairn.it.cluster.LoadThrottle;
 import dev.cairn.sim.history.RegisterCall;
 import dev.cairn.sim.history.RegisterOperation;
 import dev.cairn.sim.history.RegisterOutcome;
@@ -17,8 +16,6 @@ import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 import org.tikv.common.exception.RawCASConflictException;
 import org.tikv.raw.RawKVClient;
 import org.tikv.shade.com.google.protobuf.ByteString;
@@ -29,59 +26,32 @@ import org.tikv.shade.com.google.protobuf.ByteString;
 /// The client silently retries a call whose response was lost, so every write must take effect at
 /// most once: shared registers change only by compare-and-swap between unique values, and the
 /// others are written only once.
-public final class RecordedLoad implements AutoCloseable {
+public final class RecordedLoad extends Load {
+  /// The event of a completed call.
+  public static final String CALLS = "calls";
+
   private static final int SHARED_REGISTERS = 8;
-  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(90);
 
   private final RawKVClient client;
   private final long seed;
-  private final List<Thread> threads = new ArrayList<>();
   private final List<String> writtenOnce = new CopyOnWriteArrayList<>();
   private final Queue<RegisterOperation> operations = new ConcurrentLinkedQueue<>();
-  private final AtomicLong completed = new AtomicLong();
-  private volatile boolean stopping;
-  private volatile @Nullable RuntimeException lastFailure;
 
   /// Creates the threads without starting them.
   ///
   /// @param client must be in atomic mode
   public RecordedLoad(RawKVClient client, long seed, int threadCount) {
+    super(new Progress(), Duration.ofSeconds(90));
     this.client = client;
     this.seed = seed;
     for (int i = 0; i < threadCount; i++) {
-      var user = new User(i);
-      threads.add(Thread.ofPlatform().name("recorded-" + i).daemon().unstarted(user));
-    }
-  }
-
-  /// Starts the threads.
-  public void start() {
-    threads.forEach(Thread::start);
-  }
-
-  /// The number of completed operations.
-  public long completedCalls() {
-    return completed.get();
-  }
-
-  /// Stops after the calls in progress.
-  public void stop() {
-    stopping = true;
-    for (Thread thread : threads) {
-      try {
-        if (!thread.join(STOP_TIMEOUT)) {
-          throw new AssertionError(
-              thread.getName() + " is stuck in " + List.of(thread.getStackTrace()));
-        }
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new IllegalStateException("interrupted while the load ends", e);
-      }
+      addThrottled("recorded-" + i, new User(i));
     }
   }
 
   /// The operations so far, in invocation order.
   public List<RegisterOperation> history() {
+    check();
     var history = new ArrayList<RegisterOperation>(operations.size());
     operations.stream()
         .sorted(Comparator.comparingLong(RegisterOperation::invokedAt))
@@ -95,21 +65,6 @@ public final class RecordedLoad implements AutoCloseable {
                     operation.call(),
                     operation.outcome())));
     return history;
-  }
-
-  @Override
-  public void close() {
-    stop();
-  }
-
-  @Override
-  public String toString() {
-    long unknown =
-        operations.stream()
-            .filter(operation -> operation.outcome() instanceof RegisterOutcome.Unknown)
-            .count();
-    return "%d operations, %d with unknown outcome (the last failure: %s)"
-        .formatted(operations.size(), unknown, lastFailure);
   }
 
   private static ByteString bytes(String text) {
@@ -129,19 +84,16 @@ public final class RecordedLoad implements AutoCloseable {
 
     @Override
     public void run() {
-      while (!stopping) {
-        LoadThrottle.pauseBetweenCalls();
-        var shared = "shared/" + random.nextInt(SHARED_REGISTERS);
-        int choice = random.nextInt(100);
-        if (choice < 40) {
-          get(shared);
-        } else if (choice < 85) {
-          compareAndSwap(shared);
-        } else if (choice < 90 || writtenOnce.isEmpty()) {
-          putOnce("once/%d/%d".formatted(number, values++));
-        } else {
-          get(writtenOnce.get(random.nextInt(writtenOnce.size())));
-        }
+      var shared = "shared/" + random.nextInt(SHARED_REGISTERS);
+      int choice = random.nextInt(100);
+      if (choice < 40) {
+        get(shared);
+      } else if (choice < 85) {
+        compareAndSwap(shared);
+      } else if (choice < 90 || writtenOnce.isEmpty()) {
+        putOnce("once/%d/%d".formatted(number, values++));
+      } else {
+        get(writtenOnce.get(random.nextInt(writtenOnce.size())));
       }
     }
 
@@ -154,7 +106,7 @@ public final class RecordedLoad implements AutoCloseable {
         seen.put(key, value);
       } catch (RuntimeException e) {
         // A failed read does not constrain the history.
-        lastFailure = e;
+        tolerate(e);
       }
     }
 
@@ -166,7 +118,8 @@ public final class RecordedLoad implements AutoCloseable {
         client.put(bytes(key), bytes(call.value()));
         recordCompleted(call, invokedNanos, new RegisterOutcome.Done());
       } catch (RuntimeException e) {
-        recordUnknown(call, invokedNanos, e);
+        tolerate(e);
+        recordUnknown(call, invokedNanos);
       }
     }
 
@@ -183,17 +136,11 @@ public final class RecordedLoad implements AutoCloseable {
         // written.
         var found = e.getPrevValue().map(ByteString::toStringUtf8);
         recordCompleted(new RegisterCall.Get(key), invokedNanos, new RegisterOutcome.Read(found));
-        operations.add(
-            new RegisterOperation(
-                0,
-                number,
-                invokedNanos,
-                RegisterOperation.NEVER,
-                call,
-                new RegisterOutcome.Unknown()));
+        recordUnknown(call, invokedNanos);
         seen.put(key, found);
       } catch (RuntimeException e) {
-        recordUnknown(call, invokedNanos, e);
+        tolerate(e);
+        recordUnknown(call, invokedNanos);
         seen.remove(key);
       }
     }
@@ -201,10 +148,10 @@ public final class RecordedLoad implements AutoCloseable {
     private void recordCompleted(RegisterCall call, long invokedNanos, RegisterOutcome outcome) {
       operations.add(
           new RegisterOperation(0, number, invokedNanos, System.nanoTime(), call, outcome));
-      completed.incrementAndGet();
+      progress().count(CALLS);
     }
 
-    private void recordUnknown(RegisterCall call, long invokedNanos, RuntimeException failure) {
+    private void recordUnknown(RegisterCall call, long invokedNanos) {
       operations.add(
           new RegisterOperation(
               0,
@@ -213,7 +160,6 @@ public final class RecordedLoad implements AutoCloseable {
               RegisterOperation.NEVER,
               call,
               new RegisterOutcome.Unknown()));
-      lastFailure = failure;
     }
   }
 }

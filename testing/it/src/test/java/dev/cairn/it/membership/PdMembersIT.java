@@ -33,9 +33,7 @@ final class PdMembersIT {
   void allThreeMembersAreReplacedWithoutDisruption(TestReporter reporter) throws Throwable {
     var cluster = CLUSTER.cluster();
     var first = cluster.pds();
-    try (var timestamps =
-        new TimestampLoad(
-            cluster.channels(), () -> cluster.pds().stream().map(Member::address).toList())) {
+    try (var timestamps = new TimestampLoad(cluster)) {
       for (int i = 4; i <= 6; i++) {
         var joining = cluster.joinPd("pd-" + i);
         awaitVoter(joining);
@@ -45,7 +43,8 @@ final class PdMembersIT {
         timestamps.check();
       }
       long all = System.nanoTime();
-      RealCluster.awaiting("timestamps from the new members")
+      timestamps
+          .awaiting("timestamps from the new members")
           .until(() -> timestamps.hasProgressedSince(all));
       assertThat(timestamps.longestPause()).isLessThan(PAUSE_MAX);
       reporter.publishEntry("longest pause", timestamps.longestPause().toString());

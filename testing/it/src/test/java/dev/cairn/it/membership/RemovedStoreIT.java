@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import kvproto.metapb.StoreState;
 import kvproto.pdpb.GetStoreRequest;
 import org.junit.jupiter.api.BeforeAll;
@@ -81,14 +82,14 @@ final class RemovedStoreIT {
     var monitor = new ActivityMonitor(cluster, leaving, id);
     assertThat(Ctl.run(cluster, "store", "remove-tombstone").output()).contains("successfully");
     try (var client = cluster.client();
-        var user = PrivateKeysLoad.start(client.raw(), dies ? 0 : 1)) {
+        var user = new PrivateKeysLoad(client.raw(), IntStream.of(dies ? 0 : 1))) {
       RealCluster.awaiting("no connections or log lines for store " + id + " for " + QUIET)
           .pollInterval(Duration.ofSeconds(1))
           .during(QUIET)
           .atMost(QUIET.plusMinutes(1))
           .until(monitor::isQuiet);
-      assertThat(user.errors()).isEmpty();
-      assertThat(user.completedCalls()).isPositive();
+      user.check();
+      assertThat(user.progress().of(PrivateKeysLoad.CALLS)).isPositive();
     }
     reporter.publishEntry("since the purge", monitor.toString());
     assertThat(monitor.connections()).as("connections").isLessThanOrEqualTo(RESIDUAL_EVENTS_MAX);

@@ -2,20 +2,20 @@ package dev.cairn.it.raw;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Lists;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.cluster.Replica;
 import dev.cairn.it.cluster.TestSize;
 import dev.cairn.it.load.Corpus;
+import dev.cairn.it.load.Load;
 import dev.cairn.it.load.PairChecksum;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.Queue;
 import java.util.SequencedMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import kvproto.kvrpcpb.RawChecksumResponse;
 import kvproto.metapb.Region;
@@ -148,31 +148,6 @@ final class WordsIT {
 
   /// Runs the task in parallel on batches of all keys, and fails if it throws.
   private static void onManyThreads(Consumer<List<ByteString>> task) {
-    Queue<List<ByteString>> batches = new ConcurrentLinkedQueue<>();
-    var keys = List.copyOf(STORED.keySet());
-    for (int i = 0; i < keys.size(); i += BATCH) {
-      batches.add(keys.subList(i, Math.min(i + BATCH, keys.size())));
-    }
-    var failures = new ConcurrentLinkedQueue<Throwable>();
-    var threads = new ArrayList<Thread>();
-    for (int i = 0; i < THREADS; i++) {
-      threads.add(
-          Thread.ofPlatform()
-              .uncaughtExceptionHandler((_, e) -> failures.add(e))
-              .start(() -> {
-                for (var next = batches.poll(); next != null; next = batches.poll()) {
-                  task.accept(next);
-                }
-              }));
-    }
-    for (Thread thread : threads) {
-      try {
-        thread.join();
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new IllegalStateException(e);
-      }
-    }
-    assertThat(failures).isEmpty();
+    Load.forEach(Lists.partition(List.copyOf(STORED.keySet()), BATCH), THREADS, task);
   }
 }

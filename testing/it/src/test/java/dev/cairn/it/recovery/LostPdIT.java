@@ -65,7 +65,7 @@ final class LostPdIT {
                   ids -> ids.size() >= 8);
       assertThat(newIds).allMatch(id -> id > lastId);
       bank.awaitProgress();
-      bank.check();
+      bank.stopAndCheck();
     }
   }
 

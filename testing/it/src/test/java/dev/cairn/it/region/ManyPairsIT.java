@@ -55,7 +55,7 @@ final class ManyPairsIT {
         var load = new BatchPutLoad(client.raw(), PAIRS, THREADS)) {
       killInTurn(load);
       load.await(LOAD_TIMEOUT);
-      reporter.publishEntry("load", load.failures());
+      reporter.publishEntry("load", load.toString());
 
       cluster.start();
       RealCluster.awaiting("more than 10 Regions")
@@ -92,11 +92,11 @@ final class ManyPairsIT {
     load.allow(0);
     load.start();
     for (int kill = 1; kill <= KILLS; kill++) {
-      long before = load.acknowledged();
+      long before = load.progress().of(BatchPutLoad.BATCHES);
       load.allow(PAIRS / KILLS * kill);
       await("writes before kill " + kill)
           .atMost(WRITE_STALL_TIMEOUT)
-          .until(() -> load.acknowledged() > before);
+          .until(() -> load.progress().of(BatchPutLoad.BATCHES) > before);
       var victim = cluster.stores().get(kill % cluster.stores().size());
       victim.process().kill();
       victim.process().start();

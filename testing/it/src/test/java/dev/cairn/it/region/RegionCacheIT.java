@@ -6,8 +6,8 @@ import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Ctl;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.load.PrivateKeysLoad;
-import java.util.ArrayList;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 import kvproto.pdpb.SplitAndScatterRegionsRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
@@ -34,26 +34,22 @@ final class RegionCacheIT {
     var cluster = CLUSTER.cluster();
     var random = new SplittableRandom(11);
     int merges = 0;
-    try (var client = cluster.client()) {
-      var users = new ArrayList<PrivateKeysLoad>();
-      for (int i = 0; i < USERS; i++) {
-        users.add(PrivateKeysLoad.start(client.raw(), i));
-      }
+    try (var client = cluster.client();
+        var load = new PrivateKeysLoad(client.raw(), IntStream.range(0, USERS))) {
       for (int round = 0; round < ROUNDS; round++) {
         RealCluster.awaiting("a split").until(() -> splitAndScatter(random));
         // The parts may have merged again before PD responds.
         int parts = Math.max(2, cluster.pdView().regions().size());
-        long before = users.stream().mapToLong(PrivateKeysLoad::completedCalls).sum();
-        RealCluster.awaiting("Regions merge while clients make progress")
+        long before = load.progress().of(PrivateKeysLoad.CALLS);
+        load.awaiting("Regions merge while clients make progress")
             .until(() ->
                 cluster.pdView().regions().size() < parts
-                    && users.stream().mapToLong(PrivateKeysLoad::completedCalls).sum() > before);
+                    && load.progress().of(PrivateKeysLoad.CALLS) > before);
         merges += parts - cluster.pdView().regions().size();
       }
-      users.forEach(PrivateKeysLoad::close);
-      long calls = users.stream().mapToLong(PrivateKeysLoad::completedCalls).sum();
-      reporter.publishEntry("calls", calls + ", merges seen: " + merges);
-      assertThat(users).allSatisfy(user -> assertThat(user.errors()).isEmpty());
+      load.stop();
+      load.check();
+      reporter.publishEntry("load", load + ", merges seen: " + merges);
     }
     var check = Ctl.checkRegionsWithoutMerges(cluster);
     assertThat(check.code()).as(check.output()).isZero();

@@ -43,7 +43,8 @@ final class RegionCheckIT {
   static void loadUntilSplit() {
     try (var client = CLUSTER.cluster().client();
         var load = new BatchPutLoad(client.raw(), PAIRS, 4)) {
-      load.start().await(Duration.ofMinutes(5));
+      load.start();
+      load.await(Duration.ofMinutes(5));
     }
     RealCluster.awaiting("Regions").until(() -> regions().size() >= REGIONS_MIN);
     CLUSTER.cluster().awaitReplicated();

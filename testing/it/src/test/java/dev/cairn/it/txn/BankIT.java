@@ -36,7 +36,7 @@ final class BankIT {
           cluster.awaitServing(store, RealCluster.DEADLINE);
           bank.awaitProgress();
         }
-        bank.check();
+        bank.stopAndCheck();
         reporter.publishEntry("bank", bank.toString());
       }
     }

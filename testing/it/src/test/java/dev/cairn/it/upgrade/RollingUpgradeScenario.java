@@ -57,7 +57,7 @@ abstract class RollingUpgradeScenario {
       awaitGcRounds();
       load.awaitProgress();
       assertThat(mixed.increment()).isEqualTo(1);
-      load.stop();
+      load.stopAndCheck();
       load.verify(cluster);
       afterLoad(load);
 
@@ -68,7 +68,6 @@ abstract class RollingUpgradeScenario {
         mixed.assertAllAlive();
         cluster.members().forEach(member -> member.process().kill());
       }
-
       cluster.start();
       load.verify(cluster);
       mixed.ctl("region --check");
@@ -111,7 +110,6 @@ abstract class RollingUpgradeScenario {
     var store = cluster.newStore("old-store");
     assertReleasedBinaryFails(
         store, "supports format level " + release.level() + ", but the cluster requires");
-
     assertReleasedBinaryFails(
         cluster.newPd("old-pd"), "PD 'old-pd' supports format level " + release.level());
   }

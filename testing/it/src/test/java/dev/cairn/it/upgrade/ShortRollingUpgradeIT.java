@@ -55,7 +55,7 @@ final class ShortRollingUpgradeIT {
       load.awaitProgress();
       assertThat(mixed.increment()).isEqualTo(4);
       awaitFences(cluster);
-      load.stop();
+      load.stopAndCheck();
       load.verify(cluster);
       mixed.ctl("region --check");
       mixed.assertAllAlive();

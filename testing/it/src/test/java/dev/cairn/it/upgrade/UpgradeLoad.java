@@ -5,38 +5,44 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.load.Load;
 import dev.cairn.it.load.OfficialBank;
 import dev.cairn.it.load.OfficialTransaction;
-import dev.cairn.it.upgrade.AcknowledgedWrites.Pace;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.tikv.shade.com.google.protobuf.ByteString;
 
 /// Raw puts, transactions over two Regions, and optionally bank transfers, all by the official
-/// client.
-final class UpgradeLoad implements AutoCloseable {
+/// client. Each number is written once, so a later write cannot hide the loss of an earlier one.
+final class UpgradeLoad extends Load {
   private static final long LOCK_TTL_MILLIS = 3_000;
 
   private final OfficialClient rawClient;
   private final OfficialClient txnClient;
   private final @Nullable OfficialBank bank;
-  private final AcknowledgedWrites puts;
-  private final AcknowledgedWrites transactions;
+  private final Queue<Integer> puts = new ConcurrentLinkedQueue<>();
+  private final Queue<Integer> transactions = new ConcurrentLinkedQueue<>();
+  private final int writesPerProgress;
 
   /// At full speed. The transfers also leave old versions for GC to delete.
   static UpgradeLoad withBank(RealCluster cluster) {
-    return new UpgradeLoad(cluster, new Pace(Duration.ZERO, 50), true);
+    return new UpgradeLoad(cluster, Duration.ZERO, 50, true);
   }
 
   /// A few writes of each kind per second, without transfers.
   static UpgradeLoad paced(RealCluster cluster) {
-    return new UpgradeLoad(cluster, new Pace(Duration.ofMillis(300), 8), false);
+    return new UpgradeLoad(cluster, Duration.ofMillis(300), 8, false);
   }
 
-  private UpgradeLoad(RealCluster cluster, Pace pace, boolean hasBank) {
+  private UpgradeLoad(RealCluster cluster, Duration pause, int writesPerProgress, boolean hasBank) {
+    this.writesPerProgress = writesPerProgress;
     txnClient = OfficialClient.connectTransactional(cluster.pdAddresses());
     txnClient
         .session()
@@ -47,18 +53,36 @@ final class UpgradeLoad implements AutoCloseable {
     if (bank != null) {
       bank.start();
     }
-    puts =
-        new AcknowledgedWrites(
-            pace,
-            number -> rawClient.raw().put(rawKey(number), ByteString.copyFromUtf8(value(number))));
-    transactions =
-        new AcknowledgedWrites(
-            pace,
-            number ->
-                new OfficialTransaction(
-                        txnClient, txnClient.timestamp(), txnPairs(number), LOCK_TTL_MILLIS)
-                    .prewrite()
-                    .commit());
+    addWrites(
+        "raw puts",
+        pause,
+        puts,
+        number -> rawClient.raw().put(rawKey(number), ByteString.copyFromUtf8(value(number))));
+    addWrites(
+        "transactions",
+        pause,
+        transactions,
+        number ->
+            new OfficialTransaction(
+                    txnClient, txnClient.timestamp(), txnPairs(number), LOCK_TTL_MILLIS)
+                .prewrite()
+                .commit());
+    start();
+  }
+
+  private void addWrites(
+      String kind, Duration pause, Queue<Integer> acknowledged, IntConsumer write) {
+    var next = new AtomicInteger();
+    add(
+        kind,
+        pause,
+        () -> {
+          int number = next.getAndIncrement();
+          // A write that is not acknowledged may or may not have happened.
+          if (attempt(kind, () -> write.accept(number))) {
+            acknowledged.add(number);
+          }
+        });
   }
 
   private static ByteString rawKey(int number) {
@@ -74,19 +98,19 @@ final class UpgradeLoad implements AutoCloseable {
   }
 
   void awaitProgress() {
-    puts.awaitProgress();
-    transactions.awaitProgress();
+    awaitMore("raw puts", writesPerProgress);
+    awaitMore("transactions", writesPerProgress);
     if (bank != null) {
       bank.awaitProgress();
     }
   }
 
   /// Stops writing, and checks the bank's total.
-  void stop() {
-    puts.close();
-    transactions.close();
+  void stopAndCheck() {
+    stop();
+    check();
     if (bank != null) {
-      bank.check();
+      bank.stopAndCheck();
     }
   }
 
@@ -95,11 +119,11 @@ final class UpgradeLoad implements AutoCloseable {
     try (var raw = OfficialClient.connect(cluster.pdAddresses());
         var txn = OfficialClient.connectTransactional(cluster.pdAddresses());
         var reader = txn.session().createKVClient()) {
-      for (int number : puts.acknowledged()) {
+      for (int number : puts) {
         assertThat(raw.raw().get(rawKey(number)).map(ByteString::toStringUtf8))
             .contains(value(number));
       }
-      for (int number : transactions.acknowledged()) {
+      for (int number : transactions) {
         long now = txn.timestamp();
         txnPairs(number)
             .forEach((key, value) ->
@@ -115,15 +139,13 @@ final class UpgradeLoad implements AutoCloseable {
     if (bank != null) {
       bank.close();
     }
-    puts.close();
-    transactions.close();
+    stop();
     rawClient.close();
     txnClient.close();
   }
 
   @Override
   public String toString() {
-    return "raw puts: %s; transactions: %s".formatted(puts, transactions)
-        + (bank == null ? "" : "; bank: " + bank);
+    return super.toString() + (bank == null ? "" : "; bank: " + bank);
   }
 }

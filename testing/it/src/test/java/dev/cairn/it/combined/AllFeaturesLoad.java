@@ -6,20 +6,20 @@ import dev.cairn.client.CairnClient;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.cluster.TestSize;
+import dev.cairn.it.load.Load;
+import dev.cairn.it.load.Progress;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /// The clients of all roles, and the threads that run their workloads. Each thread pauses between
 /// its steps, so the load needs only part of a core.
-final class Load implements AutoCloseable {
+final class AllFeaturesLoad extends Load {
   /// Short enough that faults leave calls undetermined.
   static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
@@ -34,37 +34,33 @@ final class Load implements AutoCloseable {
 
   private final SecuredSite cluster;
   private final Map<Keyspace, History> histories;
-  private final Progress progress;
   private final SplittableRandom random;
   private final Map<ClientKey, CairnClient> clients = new HashMap<>();
   private final FunctionCounter functionCounter = new FunctionCounter();
-  private final GatewayLoad gateway;
+  private final GatewayWorkload gateway;
   private final HttpCounter http;
   private final Pacer pacer = new Pacer();
-  private final List<Thread> threads = new ArrayList<>();
-  private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
-  private @Nullable FollowedLoad followed;
-  private volatile boolean isStopping;
+  private @Nullable FollowedWorkloads followed;
   private int users;
 
   private record ClientKey(Role role, Keyspace keyspace) {}
 
-  Load(
+  AllFeaturesLoad(
       SecuredSite cluster,
       Map<Keyspace, History> histories,
       Progress progress,
       SplittableRandom random) {
+    super(progress, RealCluster.DEADLINE);
     this.cluster = cluster;
     this.histories = histories;
-    this.progress = progress;
     this.random = random;
-    this.gateway = new GatewayLoad(cluster);
+    this.gateway = new GatewayWorkload(cluster);
     this.http = new HttpCounter(cluster, progress);
   }
 
   /// Opens the banks and starts the threads.
-  void start() {
-    RecordedTransaction.expectAllKinds(progress);
+  void openAndStart() {
+    RecordedTransaction.expectAllKinds(progress());
     Bank.ABANDONED.open(user(Role.WRITER, Keyspace.SHARED));
     var abandoned = user(Role.WRITER, Keyspace.SHARED);
     add(abandoned, PAUSE, new AbandonedLocks(abandoned, user(Role.READER, Keyspace.SHARED)));
@@ -86,8 +82,8 @@ final class Load implements AutoCloseable {
     }
     Bank.MAIN.open(user(Role.PRODUCER, Keyspace.FOLLOWED));
     add(Role.PRODUCER, Keyspace.FOLLOWED, PAUSE, Bank.MAIN::transfers);
-    followed = new FollowedLoad(cluster, this, progress);
-    threads.forEach(Thread::start);
+    followed = new FollowedWorkloads(cluster, this, progress());
+    start();
   }
 
   /// Returns the raw registers. The first role opens the bank.
@@ -118,7 +114,7 @@ final class Load implements AutoCloseable {
                     .timeout(CALL_TIMEOUT)
                     .requestTimeout(REQUEST_TIMEOUT)
                     .connect());
-    return new User(users++, role, client, random.split(), histories.get(keyspace), progress);
+    return new User(users++, role, client, random.split(), histories.get(keyspace), progress());
   }
 
   private void add(
@@ -137,22 +133,13 @@ final class Load implements AutoCloseable {
   }
 
   private void addThread(User user, Runnable step, LongFunction<Duration> pauseAfter) {
-    Runnable steps =
+    add(
+        user.role() + "-" + user.number(),
         () -> {
-          while (!isStopping) {
-            long start = History.now();
-            attempt(user, step);
-            sleep(pauseAfter.apply(History.now() - start));
-          }
-        };
-    threads.add(
-        Thread.ofPlatform()
-            .name(user.role() + "-" + user.number())
-            .daemon()
-            .uncaughtExceptionHandler((thread, thrown) ->
-                failure.compareAndSet(
-                    null, new AssertionError(thread.getName() + " failed", thrown)))
-            .unstarted(steps));
+          long start = History.now();
+          attempt(user, step);
+          sleep(pauseAfter.apply(History.now() - start));
+        });
   }
 
   /// Tolerates the errors that faults, other transactions and GC cause, but no denial.
@@ -171,18 +158,8 @@ final class Load implements AutoCloseable {
     }
   }
 
-  /// For pauses that are part of the workload or of a fault, never to wait for a condition.
-  static void sleep(Duration time) {
-    try {
-      Thread.sleep(time);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted", e);
-    }
-  }
-
   /// Null before the start.
-  @Nullable FollowedLoad followed() {
+  @Nullable FollowedWorkloads followed() {
     return followed;
   }
 
@@ -190,7 +167,7 @@ final class Load implements AutoCloseable {
     return http;
   }
 
-  GatewayLoad gateway() {
+  GatewayWorkload gateway() {
     return gateway;
   }
 
@@ -198,19 +175,9 @@ final class Load implements AutoCloseable {
     return functionCounter;
   }
 
-  /// Fails if a thread has failed.
-  void assertNoFailure() {
-    var thrown = failure.get();
-    if (thrown != null) {
-      throw new AssertionError("the load has failed", thrown);
-    }
-  }
-
-  /// Stops after the steps in progress.
-  void stop() {
-    isStopping = true;
-    RealCluster.awaiting("the load ends")
-        .until(() -> threads.stream().filter(Thread::isAlive).toList(), List::isEmpty);
+  @Override
+  public void stop() {
+    super.stop();
     if (followed != null) {
       followed.close();
     }

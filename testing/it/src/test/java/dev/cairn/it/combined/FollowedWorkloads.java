@@ -1,5 +1,6 @@
 package dev.cairn.it.combined;
 
+import dev.cairn.it.load.Progress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,7 +8,7 @@ import java.util.Map;
 
 /// The workloads of [Keyspace#FOLLOWED]. A bank, an election and breaks in history change it, and a
 /// watch and a standby follow it.
-final class FollowedLoad implements AutoCloseable {
+final class FollowedWorkloads implements AutoCloseable {
   private static final int CANDIDATES = 3;
   private static final Duration PAUSE = Duration.ofMillis(700);
   private static final Duration STANDBY_PAUSE = Duration.ofMillis(1_200);
@@ -20,7 +21,7 @@ final class FollowedLoad implements AutoCloseable {
   private final ResumedStandby standby;
 
   /// Adds its threads to a load that has not started them yet.
-  FollowedLoad(SecuredSite cluster, Load load, Progress progress) {
+  FollowedWorkloads(SecuredSite cluster, AllFeaturesLoad load, Progress progress) {
     writes = new GuardedWrites(progress);
     for (int i = 0; i < CANDIDATES; i++) {
       var user = load.user(Role.PRODUCER, Keyspace.FOLLOWED);

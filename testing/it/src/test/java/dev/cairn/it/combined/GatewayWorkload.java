@@ -23,7 +23,7 @@ import java.util.stream.IntStream;
 
 /// A gateway with the writer's role, an [MqttDevice], and a device that repeats each export until
 /// it succeeds.
-final class GatewayLoad implements AutoCloseable {
+final class GatewayWorkload implements AutoCloseable {
   static final String PREFIX = "gateway/";
 
   private final long startNanos = Reading.toNanos(Instant.now());
@@ -32,7 +32,7 @@ final class GatewayLoad implements AutoCloseable {
   private final Gateway gateway;
   private final ManagedChannel channel;
 
-  GatewayLoad(SecuredSite cluster) {
+  GatewayWorkload(SecuredSite cluster) {
     int port = FreePorts.next();
     var status = "127.0.0.1:" + FreePorts.next();
     mqtt = new MqttDevice(cluster.home());
@@ -79,7 +79,7 @@ final class GatewayLoad implements AutoCloseable {
     try {
       var _ =
           MetricsServiceGrpc.newBlockingStub(channel)
-              .withDeadlineAfter(Load.CALL_TIMEOUT)
+              .withDeadlineAfter(AllFeaturesLoad.CALL_TIMEOUT)
               .export(request.build());
       acknowledged.incrementAndGet();
       return true;
