@@ -8,6 +8,7 @@ import dev.cairn.it.cluster.LoadThrottle;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.it.cluster.TestSize;
 import dev.cairn.it.load.FalsifiedHistories;
 import dev.cairn.it.load.RecordedLoad;
 import dev.cairn.sim.check.LinearizabilityChecker;
@@ -24,17 +25,20 @@ import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// Kills, pauses and partitions real processes under a register workload, and checks the history
-/// with the simulator's linearizability checker.
-@Tag("soak")
+/// with the simulator's linearizability checker. The full tier has each fault once, on the leader.
+@Tag("seeded")
 final class LinearizabilityIT {
   @RegisterExtension
   static final ClusterExtension CLUSTER =
-      new ClusterExtension(RealCluster.withStores(3).behindProxies());
+      new ClusterExtension(
+          RealCluster.withStores(3)
+              .behindProxies()
+              .inProcess(cluster -> TestSize.IS_SOAK ? List.of() : cluster.pds()));
 
   private static final int THREADS = 8;
 
   /// Enough for the counts of each outcome that the test requires.
-  private static final int CALLS_MIN = 9_000;
+  private static final int CALLS_MIN = TestSize.of(1_500, 9_000);
 
   private enum Fault {
     KILL,
@@ -61,20 +65,22 @@ final class LinearizabilityIT {
     try (var client = OfficialClient.connectAtomicWithShortTimeout(cluster.pd().address());
         var load = new RecordedLoad(client.raw(), seed, THREADS)) {
       load.start();
-      awaitMoreCalls(load, 500);
+      awaitMoreCalls(load, TestSize.of(100, 500));
       for (var faultCase : shuffledFaultCases(random)) {
         runFault(cluster, load, faultCase, random);
       }
-      awaitMoreCalls(load, Math.max(500, CALLS_MIN - load.progress().of(RecordedLoad.CALLS)));
+      awaitMoreCalls(
+          load,
+          Math.max(TestSize.of(100, 500), CALLS_MIN - load.progress().of(RecordedLoad.CALLS)));
       load.stop();
       history = load.history();
       reporter.publishEntry("history", load.toString());
     }
 
     assertThat(LinearizabilityChecker.findAnomaly(history)).as("-Dit.seed=%d", seed).isEmpty();
-    assertThat(count(history, RegisterOutcome.Read.class)).isGreaterThan(1_000);
-    assertThat(count(history, RegisterOutcome.Swapped.class)).isGreaterThan(1_000);
-    assertThat(count(history, RegisterOutcome.Done.class)).isGreaterThan(100);
+    assertThat(count(history, RegisterOutcome.Read.class)).isGreaterThan(TestSize.of(50, 1_000));
+    assertThat(count(history, RegisterOutcome.Swapped.class)).isGreaterThan(TestSize.of(50, 1_000));
+    assertThat(count(history, RegisterOutcome.Done.class)).isGreaterThan(TestSize.of(5, 100));
     assertThat(count(history, RegisterOutcome.Unknown.class)).isPositive();
     assertThat(LinearizabilityChecker.check(FalsifiedHistories.withStaleRead(history)))
         .isInstanceOf(LinearizabilityVerdict.Violated.class);
@@ -86,7 +92,7 @@ final class LinearizabilityIT {
     for (var fault : Fault.values()) {
       for (var victim : Victim.values()) {
         boolean needsProxy = fault == Fault.CUT || fault == Fault.STALL;
-        if (!needsProxy || victim != Victim.PD) {
+        if (TestSize.IS_SOAK ? !needsProxy || victim != Victim.PD : victim == Victim.LEADER) {
           faultCases.add(new FaultCase(fault, victim));
         }
       }
@@ -109,7 +115,7 @@ final class LinearizabilityIT {
       awaitMoreCalls(load, 50);
       inject(cluster, faultCase.fault(), victim);
     });
-    awaitMoreCalls(load, 100 + random.nextInt(3_000));
+    awaitMoreCalls(load, 100 + random.nextInt(TestSize.of(200, 3_000)));
     heal(cluster, faultCase.fault(), victim);
     cluster.awaitReplicated();
   }

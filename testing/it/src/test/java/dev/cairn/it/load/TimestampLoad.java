@@ -19,35 +19,33 @@ import kvproto.pdpb.TsoRequest;
 /// Continuously requests timestamps from every PD in turn, leader or not, and checks that they
 /// strictly increase.
 public final class TimestampLoad extends Load {
+  /// The event of a received timestamp.
+  public static final String TIMESTAMPS = "timestamps";
 
   private static final long RPC_TIMEOUT_MILLIS = 2_000;
   private static final Duration PAUSE = Duration.ofMillis(TestSize.of(200, 50));
 
   private final ChannelCache channels;
-  
   private final AtomicLong newest = new AtomicLong();
-  
   private final AtomicLong lastRequestNanos = new AtomicLong(System.nanoTime());
   private final AtomicLong lastResponseNanos = new AtomicLong(System.nanoTime());
   private final AtomicLong longestPauseNanos = new AtomicLong();
-  
 
+  /// Starts requesting from the cluster's PDs, which may change.
+  public TimestampLoad(RealCluster cluster) {
+    this.channels = cluster.channels();
+    add("timestamps", PAUSE, () -> cluster.pds().forEach(pd -> ask(pd.address())));
+    start();
+  }
 
-/// Starts requesting from the cluster's PDs, which may change.
-public TimestampLoad(RealCluster cluster) {
-this.channels = cluster.channels();
-add("timestamps", PAUSE, () -> cluster.pds().forEach(pd -> ask(pd.address())));
-start();
-}
-
-private void ask(String address) {
-long requestNanos = System.nanoTime();
-try {
-onTimestamp(address, requestTimestamp(address), requestNanos);
-} catch (StatusRuntimeException _) {
-// Not the leader, or down.
-}
-}
+  private void ask(String address) {
+    long requestNanos = System.nanoTime();
+    try {
+      onTimestamp(address, requestTimestamp(address), requestNanos);
+    } catch (StatusRuntimeException _) {
+      // Not the leader, or down.
+    }
+  }
 
   private long requestTimestamp(String address) {
     var stub =
@@ -68,8 +66,10 @@ onTimestamp(address, requestTimestamp(address), requestNanos);
   }
 
   private void onTimestamp(String address, long timestamp, long requestNanos) {
-    assertThat(timestamp).as("the timestamp from %s", address).isGreaterThan(newest.getAndSet(timestamp));
-progress().count("timestamps");
+    assertThat(timestamp)
+        .as("the timestamp from %s", address)
+        .isGreaterThan(newest.getAndSet(timestamp));
+    progress().count(TIMESTAMPS);
     long now = System.nanoTime();
     longestPauseNanos.accumulateAndGet(now - lastResponseNanos.getAndSet(now), Math::max);
     lastRequestNanos.set(requestNanos);
@@ -84,7 +84,4 @@ progress().count("timestamps");
   public Duration longestPause() {
     return Duration.ofNanos(longestPauseNanos.get());
   }
-
-
-
 }
