@@ -73,6 +73,16 @@ final class RawClientIT {
   }
 
   @Test
+  void cairnsClientSharesTheData() {
+    try (var ours = CLUSTER.cluster().cairnClient().connect()) {
+      ours.raw().put("ours", "1");
+      client.put(bytes("theirs"), bytes("2"));
+      assertThat(client.get(bytes("ours"))).contains(bytes("1"));
+      assertThat(ours.raw().get("theirs")).contains("2");
+    }
+  }
+
+  @Test
   void deleteRemovesTheKey() {
     client.put(bytes("k"), bytes("v"));
     client.delete(bytes("k"));

@@ -10,6 +10,7 @@ import dev.cairn.it.cluster.OfficialClient;
 import dev.cairn.it.cluster.PauseMonitor;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.cluster.TransientErrors;
+import dev.cairn.it.load.OfficialBank;
 import dev.cairn.it.load.OfficialTransaction;
 import java.util.ArrayList;
 import java.util.List;
@@ -154,5 +155,37 @@ final class TransactionsIT {
     assertThat(TransientErrors.thrownBy(first::prewrite, "onflict"))
         .hasStackTraceContaining("onflict");
     assertThat(reader.get(bytes("e/same"), connection.timestamp())).isEqualTo(bytes("second"));
+  }
+
+  @Test
+  void theBankTotalIsConstantWhileStoresAreKilled(TestReporter reporter) {
+    var cluster = CLUSTER.cluster();
+    try (var bank = new OfficialBank(connection, List.of("a", "g", "n", "t"))) {
+      bank.start();
+      bank.awaitProgress();
+      for (var store : cluster.stores()) {
+        store.process().kill();
+        bank.awaitProgress();
+        store.process().start();
+        cluster.awaitServing(store, RealCluster.DEADLINE);
+        bank.awaitProgress();
+      }
+      bank.stopAndCheck();
+      reporter.publishEntry("bank", bank.toString());
+    }
+  }
+
+  @Test
+  void cairnsClientSharesTransactions() {
+    // The secondary lock stays, so the read must resolve it.
+    transaction(Map.of("a1", "1", "a2", "2"), 60_000).prewrite().commitPrimary();
+    try (var client = CLUSTER.cluster().cairnClient().connect()) {
+      client
+          .txn()
+          .execute(txn -> txn.put("a3", txn.get("a2").orElseThrow() + txn.get("a1").orElseThrow()));
+    }
+    assertThat(connection.session().createSnapshot().get(utf8("a3")))
+        .asString(UTF_8)
+        .isEqualTo("21");
   }
 }
