@@ -1,6 +1,7 @@
 package dev.cairn.dashboard;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.cairn.net.pdapi.BackupScheduleResponse;
 import java.time.Instant;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -31,51 +32,40 @@ record ScheduleJson(
   record Run(String store, String phase) {}
 
   /// From the body of PD's route `backup-schedule`.
-  static ScheduleJson of(JsonNode status, long nowMillis, ViewRequest request) {
-    var schedule = status.path("schedule");
+  static ScheduleJson of(JsonNode response, long nowMillis, ViewRequest request) {
+    var status = BackupScheduleResponse.read(response);
+    if (status == null) {
+      return new ScheduleJson("none", List.of(), null, null, null, null, null, null, null, null);
+    }
+    var backup = status.lastBackup();
+    var window = status.recoverable();
+    var failure = status.lastFailure();
+    var run = status.running();
     return new ScheduleJson(
-        status.path("state").asText(),
-        status.path("problems").valueStream().map(text -> request.reported(text.asText())).toList(),
-        schedule.path("storage").textValue(),
-        schedule.path("interval").textValue(),
-        schedule.path("retention").textValue(),
-        lastBackup(status.path("last_backup"), nowMillis),
-        window(status.path("recoverable")),
-        failure(status.path("last_failure"), nowMillis, request),
-        run(status.path("running")),
-        status.hasNonNull("next_run") ? millis(status.path("next_run")) : null);
+        status.state(),
+        status.problems().stream().map(request::reported).toList(),
+        status.schedule().storage(),
+        status.schedule().interval(),
+        status.schedule().retention(),
+        backup == null
+            ? null
+            : new LastBackup(millis(backup.time()), age(backup.time(), nowMillis), backup.bytes()),
+        window == null ? null : new Window(millis(window.from()), millis(window.to())),
+        failure == null
+            ? null
+            : new Failure(
+                millis(failure.time()),
+                age(failure.time(), nowMillis),
+                request.reported(failure.message())),
+        run == null ? null : new Run(String.valueOf(run.storeId()), run.phase()),
+        status.nextRun() == null ? null : millis(status.nextRun()));
   }
 
-  private static @Nullable LastBackup lastBackup(JsonNode backup, long nowMillis) {
-    if (!backup.isObject()) {
-      return null;
-    }
-    long time = millis(backup.path("time"));
-    return new LastBackup(time, Math.max(0, nowMillis - time), backup.path("bytes").asLong());
+  private static long age(String time, long nowMillis) {
+    return Math.max(0, nowMillis - millis(time));
   }
 
-  private static @Nullable Window window(JsonNode window) {
-    return window.isObject()
-        ? new Window(millis(window.path("from")), millis(window.path("to")))
-        : null;
-  }
-
-  private static @Nullable Failure failure(JsonNode failure, long nowMillis, ViewRequest request) {
-    if (!failure.isObject()) {
-      return null;
-    }
-    long time = millis(failure.path("time"));
-    var message = request.reported(failure.path("message").asText());
-    return new Failure(time, Math.max(0, nowMillis - time), message);
-  }
-
-  private static @Nullable Run run(JsonNode run) {
-    return run.isObject()
-        ? new Run(run.path("store_id").asText(), run.path("phase").asText())
-        : null;
-  }
-
-  private static long millis(JsonNode time) {
-    return Instant.parse(time.asText()).toEpochMilli();
+  private static long millis(String time) {
+    return Instant.parse(time).toEpochMilli();
   }
 }

@@ -2,7 +2,6 @@ package dev.cairn.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.QueryParams;
 import dev.cairn.base.bytes.Key;
@@ -13,6 +12,8 @@ import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
+import dev.cairn.net.pdapi.BackupScheduleResponse;
+import dev.cairn.net.pdapi.PdJson;
 import dev.cairn.pd.api.grpc.PeerLogReader;
 import dev.cairn.pd.cluster.PutStoreResult;
 import dev.cairn.pd.cluster.RegionInfo;
@@ -68,7 +69,7 @@ final class ViewCluster {
   final List<KeyValue> jobs = new ArrayList<>();
 
   /// As PD's route gives it.
-  ObjectNode backupSchedule = JsonNodeFactory.instance.objectNode().put("state", "none");
+  ObjectNode backupSchedule = PdJson.MAPPER.valueToTree(BackupScheduleResponse.Summary.NONE);
 
   ShedReport shedByPd = ShedReport.getDefaultInstance();
 

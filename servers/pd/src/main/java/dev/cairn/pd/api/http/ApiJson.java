@@ -1,12 +1,15 @@
 package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.Clock;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.net.json.Json;
+import dev.cairn.net.pdapi.MembersResponse;
+import dev.cairn.net.pdapi.RegionResponse;
+import dev.cairn.net.pdapi.StoreResponse;
 import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.RegionsInfo;
@@ -16,16 +19,18 @@ import dev.cairn.pd.metadata.member.Member;
 import dev.cairn.pd.metadata.member.Membership;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.tolerance.FaultToleranceMonitor;
+import java.math.BigInteger;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
-/// Renders members, stores and Regions in upstream PD's JSON format: its field names, hex keys,
-/// human-readable sizes and omitted empty fields. Thread-safe.
+/// Describes members, stores and Regions as upstream PD does, with hex keys and human-readable
+/// sizes. Thread-safe.
 public final class ApiJson {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
   private static final HexFormat HEX = HexFormat.of().withUpperCase();
@@ -51,43 +56,37 @@ public final class ApiJson {
     this.startedMillis = clock.wallMillis();
   }
 
-  ObjectNode members() {
-    var out = NODES.objectNode();
-    out.putObject("header").put("cluster_id", membership.clusterId());
-    var list = out.putArray("members");
-    membership.voters().forEach(member -> list.add(member(member)));
-    var learners = membership.learners();
-    if (!learners.isEmpty()) {
-      var joining = out.putArray("learners");
-      learners.forEach(member -> joining.add(member(member)));
-    }
-    out.set("leader", leader());
-    out.set("etcd_leader", leader());
-    return out;
+  MembersResponse members() {
+    return new MembersResponse(
+        new MembersResponse.Header(clusterId()),
+        membership.voters().stream().map(this::member).toList(),
+        membership.learners().stream().map(this::member).toList(),
+        leader(),
+        leader());
   }
 
   /// This member, as only the leader serves these routes.
-  ObjectNode leader() {
+  MembersResponse.Member leader() {
     return member(membership.self());
   }
 
-  ArrayNode health(Predicate<Member> alive) {
-    var out = NODES.arrayNode();
-    for (var member : membership.voters()) {
-      var node = out.addObject();
-      node.put("name", member.name()).put("member_id", member.id());
-      strings(node.putArray("client_urls"), member.clientUrls());
-      node.put("health", alive.test(member));
-    }
-    return out;
+  List<MembersResponse.Health> health(Predicate<Member> alive) {
+    return membership.voters().stream()
+        .map(member ->
+            new MembersResponse.Health(
+                member.name(),
+                BigInteger.valueOf(member.id()),
+                member.clientUrls(),
+                alive.test(member)))
+        .toList();
   }
 
   JsonNode faultTolerance() {
     return Json.MAPPER.valueToTree(tolerance.get());
   }
 
-  long clusterId() {
-    return membership.clusterId();
+  BigInteger clusterId() {
+    return BigInteger.valueOf(membership.clusterId());
   }
 
   String clusterVersion() {
@@ -107,193 +106,143 @@ public final class ApiJson {
         .put("start_timestamp", startedMillis / 1000);
   }
 
-  ObjectNode stores(List<StoreInfo> stores) {
-    var out = NODES.objectNode().put("count", stores.size());
-    var list = out.putArray("stores");
-    stores.forEach(store -> list.add(store(store)));
-    return out;
+  StoreResponse.Listing stores(List<StoreInfo> stores) {
+    return new StoreResponse.Listing(stores.size(), stores.stream().map(this::store).toList());
   }
 
-  ObjectNode store(StoreInfo store) {
-    var out = NODES.objectNode();
-    out.set("store", storeMeta(store));
-    out.set("status", storeStatus(store));
-    return out;
+  StoreResponse store(StoreInfo store) {
+    return new StoreResponse(storeMeta(store), storeStatus(store));
   }
 
-  ObjectNode regions(List<RegionInfo> regions) {
-    var out = NODES.objectNode().put("count", regions.size());
-    var list = out.putArray("regions");
-    regions.forEach(region -> list.add(region(region)));
-    return out;
+  RegionResponse.Listing regions(List<RegionInfo> regions) {
+    return new RegionResponse.Listing(regions.size(), regions.stream().map(this::region).toList());
   }
 
-  ObjectNode region(RegionInfo reported) {
+  RegionResponse region(RegionInfo reported) {
     var info = driver.withCurrentLiveness(reported);
     var region = info.region();
-    var out = NODES.objectNode();
-    out.put("id", region.id());
-    out.put("start_key", HEX.formatHex(region.range().start().bytes()));
-    out.put("end_key", HEX.formatHex(region.range().end().bytes()));
-    out.putObject("epoch")
-        .put("conf_ver", region.epoch().confVer())
-        .put("version", region.epoch().version());
-    var peers = out.putArray("peers");
-    region.peers().forEach(peer -> peers.add(peer(peer)));
     var leader = info.leader();
-    out.set("leader", leader == null ? NODES.objectNode().put("role_name", "") : peer(leader));
-    if (!info.downPeers().isEmpty()) {
-      var list = out.putArray("down_peers");
-      for (var down : info.downPeers()) {
-        list.addObject().put("down_seconds", down.seconds()).set("peer", peer(down.peer()));
-      }
-    }
-    if (!info.pendingPeers().isEmpty()) {
-      var list = out.putArray("pending_peers");
-      info.pendingPeers().forEach(peer -> list.add(peer(peer)));
-    }
     var buckets = driver.buckets(info);
-    if (buckets != null) {
-      var keys = out.putArray("buckets");
-      buckets.keys().forEach(key -> keys.add(HEX.formatHex(key.bytes())));
-    }
     var traffic = info.traffic();
-    return out.put("cpu_usage", 0)
-        .put("written_bytes", traffic.bytesWritten())
-        .put("read_bytes", traffic.bytesRead())
-        .put("written_keys", traffic.keysWritten())
-        .put("read_keys", traffic.keysRead())
-        .put("approximate_size", UnitFormat.mebibytes(traffic.approximateSize()))
-        .put("approximate_keys", traffic.approximateKeys())
-        .put("approximate_kv_size", UnitFormat.mebibytes(traffic.approximateSize()));
+    return new RegionResponse(
+        region.id(),
+        hex(region.range().start()),
+        hex(region.range().end()),
+        new RegionResponse.Epoch(region.epoch().confVer(), region.epoch().version()),
+        peers(region.peers()),
+        leader == null ? RegionResponse.Leader.NONE : RegionResponse.Leader.of(peer(leader)),
+        info.downPeers().stream()
+            .map(down -> new RegionResponse.DownPeer(down.seconds(), peer(down.peer())))
+            .toList(),
+        peers(info.pendingPeers()),
+        buckets == null ? List.of() : buckets.keys().stream().map(ApiJson::hex).toList(),
+        /* cpuUsage= */ 0,
+        traffic.bytesWritten(),
+        traffic.bytesRead(),
+        traffic.keysWritten(),
+        traffic.keysRead(),
+        UnitFormat.mebibytes(traffic.approximateSize()),
+        traffic.approximateKeys(),
+        UnitFormat.mebibytes(traffic.approximateSize()));
   }
 
-  private ObjectNode member(Member member) {
-    var out = NODES.objectNode().put("name", member.name()).put("member_id", member.id());
-    strings(out.putArray("peer_urls"), member.peerUrls());
-    strings(out.putArray("client_urls"), member.clientUrls());
-    if (member.leaderPriority() != 0) {
-      out.put("leader_priority", member.leaderPriority());
-    }
-    membership.labels(member.id()).forEach(out.putObject("labels")::put);
-    return out.put("deploy_path", "").put("binary_version", version).put("git_hash", "");
+  private MembersResponse.Member member(Member member) {
+    return new MembersResponse.Member(
+        member.name(),
+        BigInteger.valueOf(member.id()),
+        member.peerUrls(),
+        member.clientUrls(),
+        member.leaderPriority(),
+        membership.labels(member.id()),
+        /* deployPath= */ "",
+        version,
+        /* gitHash= */ "");
   }
 
-  private static ObjectNode storeMeta(StoreInfo store) {
+  private static StoreResponse.Meta storeMeta(StoreInfo store) {
     var meta = store.meta();
-    var out = NODES.objectNode().put("id", meta.id()).put("address", meta.address());
-    int state = MetapbCodec.toProto(meta).getStateValue();
-    if (state != 0) {
-      out.put("state", state);
-    }
-    if (!meta.labels().isEmpty()) {
-      var labels = out.putArray("labels");
-      for (var label : meta.labels()) {
-        labels.addObject().put("key", label.key()).put("value", label.value());
-      }
-    }
-    out.put("version", meta.build().version());
-    putUnlessEmpty(out, "peer_address", meta.endpoints().peer());
-    putUnlessEmpty(out, "status_address", meta.endpoints().status());
-    putUnlessEmpty(out, "git_hash", meta.build().gitHash());
-    out.put("start_timestamp", meta.startTimestamp());
-    putUnlessEmpty(out, "deploy_path", meta.build().deployPath());
-    out.put("last_heartbeat", meta.lastHeartbeatMillis() * 1_000_000);
-    if (meta.physicallyDestroyed()) {
-      out.put("physically_destroyed", true);
-    }
-    return out.put("node_state", MetapbCodec.nodeState(meta.state()).getNumber())
-        .put("state_name", store.condition().label());
+    return new StoreResponse.Meta(
+        meta.id(),
+        meta.address(),
+        MetapbCodec.toProto(meta).getStateValue(),
+        meta.labels().stream()
+            .map(label -> new StoreResponse.Label(label.key(), label.value()))
+            .toList(),
+        meta.build().version(),
+        meta.endpoints().peer(),
+        meta.endpoints().status(),
+        meta.build().gitHash(),
+        meta.startTimestamp(),
+        meta.build().deployPath(),
+        meta.lastHeartbeatMillis() * 1_000_000,
+        meta.physicallyDestroyed(),
+        MetapbCodec.nodeState(meta.state()).getNumber(),
+        store.condition().label());
   }
 
-  private ObjectNode storeStatus(StoreInfo store) {
+  private StoreResponse.Status storeStatus(StoreInfo store) {
     var stats = store.stats();
     var tally = driver.storeTotals(store.id());
-    long leaderMebibytes = UnitFormat.mebibytes(tally.leaderBytes());
     long regionMebibytes = UnitFormat.mebibytes(tally.peerBytes());
-    var out =
-        NODES
-            .objectNode()
-            .put("capacity", UnitFormat.bytes(stats.capacity()))
-            .put("available", UnitFormat.bytes(stats.available()))
-            .put("used_size", UnitFormat.bytes(stats.usedSize()))
-            .put("leader_count", tally.leaders())
-            .<ObjectNode>set("leader_weight", number(store.tuning().leaderWeight()))
-            .put("leader_score", tally.leaders())
-            .put("leader_size", leaderMebibytes)
-            .put("region_count", tally.peers())
-            .<ObjectNode>set("region_weight", number(store.tuning().regionWeight()))
-            .put("region_score", regionMebibytes)
-            .put("region_size", regionMebibytes);
-    putUnlessZero(
-        out, "learner_count", count(regions -> regions.learnerRegionIds(store.id()).size()));
-    putUnlessZero(
-        out, "pending_peer_count", count(regions -> regions.pendingPeerCount(store.id())));
     var health = driver.health(store.id());
-    if (health != StoreHealthStatus.HEALTHY) {
-      out.put("health", health.label());
-      var reasons = out.putArray("health_reasons");
-      driver.healthReasons(store.id()).forEach(reasons::add);
-    }
-    driver
-        .inspect(scheduling -> scheduling.health().leaderDelay(store.id()))
-        .ifPresent(reason -> out.put("leaders_delayed", reason));
-    driver
-        .inspect(scheduling -> scheduling.repairs().describe(store.id()))
-        .ifPresent(progress -> out.put("repair", progress));
-    var formatProblem = driver.formatProblem(store.id());
-    if (formatProblem != null) {
-      out.put("format_mismatch", formatProblem);
-    }
-    var obstacle = driver.removalObstacle(store.id());
-    if (obstacle != null) {
-      out.put("removal_blocked", obstacle);
-    }
-    putUnlessZero(out, "slow_score", stats.slowScore());
-    putUnlessZero(out, "sending_snap_count", stats.snapshots().sending());
-    putUnlessZero(out, "receiving_snap_count", stats.snapshots().receiving());
-    if (stats.busy()) {
-      out.put("is_busy", true);
-    }
+    boolean isHealthy = health == StoreHealthStatus.HEALTHY;
     long startSeconds = stats.startTime() > 0 ? stats.startTime() : store.meta().startTimestamp();
-    if (startSeconds > 0) {
-      out.put("start_ts", formatTime(startSeconds * 1000));
-    }
-    if (store.meta().lastHeartbeatMillis() > 0) {
-      out.put("last_heartbeat_ts", formatTime(store.meta().lastHeartbeatMillis()));
-    }
-    if (startSeconds > 0 && store.condition() == StoreInfo.Condition.UP) {
-      out.put("uptime", UnitFormat.duration(Math.max(0, clock.wallMillis() / 1000 - startSeconds)));
-    }
-    return out;
+    long heartbeatMillis = store.meta().lastHeartbeatMillis();
+    return new StoreResponse.Status(
+        UnitFormat.bytes(stats.capacity()),
+        UnitFormat.bytes(stats.available()),
+        UnitFormat.bytes(stats.usedSize()),
+        tally.leaders(),
+        number(store.tuning().leaderWeight()),
+        /* leaderScore= */ tally.leaders(),
+        UnitFormat.mebibytes(tally.leaderBytes()),
+        tally.peers(),
+        number(store.tuning().regionWeight()),
+        /* regionScore= */ regionMebibytes,
+        regionMebibytes,
+        count(regions -> regions.learnerRegionIds(store.id()).size()),
+        count(regions -> regions.pendingPeerCount(store.id())),
+        isHealthy ? "" : health.label(),
+        isHealthy ? List.of() : driver.healthReasons(store.id()),
+        driver.inspect(scheduling -> scheduling.health().leaderDelay(store.id())).orElse(""),
+        driver.inspect(scheduling -> scheduling.repairs().describe(store.id())).orElse(""),
+        Objects.requireNonNullElse(driver.formatProblem(store.id()), ""),
+        Objects.requireNonNullElse(driver.removalObstacle(store.id()), ""),
+        stats.slowScore(),
+        stats.snapshots().sending(),
+        stats.snapshots().receiving(),
+        stats.busy(),
+        startSeconds > 0 ? formatTime(startSeconds * 1000) : "",
+        heartbeatMillis > 0 ? formatTime(heartbeatMillis) : "",
+        startSeconds > 0 && store.condition() == StoreInfo.Condition.UP
+            ? UnitFormat.duration(Math.max(0, clock.wallMillis() / 1000 - startSeconds))
+            : "");
   }
 
   private int count(ToIntFunction<RegionsInfo> counter) {
     return driver.withCluster(cluster -> counter.applyAsInt(cluster.regions()));
   }
 
-  private static void putUnlessZero(ObjectNode out, String name, long value) {
-    if (value != 0) {
-      out.put(name, value);
-    }
-  }
-
   /// Writes whole numbers without a decimal point, as upstream does.
-  static JsonNode number(double value) {
+  static Number number(double value) {
     return value == Math.rint(value) && Math.abs(value) < 1e15
-        ? NODES.numberNode((long) value)
-        : NODES.numberNode(value);
+        ? (Number) (long) value
+        : (Number) value;
   }
 
-  static ObjectNode peer(Peer peer) {
-    var out = NODES.objectNode().put("id", peer.id()).put("store_id", peer.store());
-    switch (peer.role()) {
-      case VOTER -> out.put("role_name", "Voter");
-      case LEARNER -> out.put("role", 1).put("role_name", "Learner").put("is_learner", true);
-      case INCOMING_VOTER -> out.put("role", 2).put("role_name", "IncomingVoter");
-      case DEMOTING_VOTER -> out.put("role", 3).put("role_name", "DemotingVoter");
-    }
-    return out;
+  static List<RegionResponse.Peer> peers(List<Peer> peers) {
+    return peers.stream().map(ApiJson::peer).toList();
+  }
+
+  private static RegionResponse.Peer peer(Peer peer) {
+    return switch (peer.role()) {
+      case VOTER -> new RegionResponse.Peer(peer.id(), peer.store(), 0, "Voter", false);
+      case LEARNER -> new RegionResponse.Peer(peer.id(), peer.store(), 1, "Learner", true);
+      case INCOMING_VOTER ->
+          new RegionResponse.Peer(peer.id(), peer.store(), 2, "IncomingVoter", false);
+      case DEMOTING_VOTER ->
+          new RegionResponse.Peer(peer.id(), peer.store(), 3, "DemotingVoter", false);
+    };
   }
 
   String now() {
@@ -305,13 +254,7 @@ public final class ApiJson {
         Instant.ofEpochMilli(millis).atOffset(ZoneOffset.UTC));
   }
 
-  private static void putUnlessEmpty(ObjectNode out, String name, String value) {
-    if (!value.isEmpty()) {
-      out.put(name, value);
-    }
-  }
-
-  private static void strings(ArrayNode out, List<String> values) {
-    values.forEach(out::add);
+  static String hex(Key key) {
+    return HEX.formatHex(key.bytes());
   }
 }

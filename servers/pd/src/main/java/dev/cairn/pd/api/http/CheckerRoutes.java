@@ -2,7 +2,6 @@ package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
@@ -49,7 +48,7 @@ final class CheckerRoutes {
       return type;
     });
     var action = duration.isZero() ? "Resume" : "Pause";
-    return HttpApi.ok(TextNode.valueOf(action + " the checker successfully."));
+    return HttpApi.ok(action + " the checker successfully.");
   }
 
   private static String name(ServiceRequestContext context) {

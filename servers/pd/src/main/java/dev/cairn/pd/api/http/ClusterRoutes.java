@@ -2,6 +2,7 @@ package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.base.bytes.Key;
+import dev.cairn.net.pdapi.ClusterResponse;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import java.util.List;
@@ -11,9 +12,6 @@ import org.jspecify.annotations.Nullable;
 /// Routes for the cluster's id, bootstrap status and min resolved ts. Thread-safe.
 final class ClusterRoutes {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
-
-  /// Go's zero time, which upstream reports for an unset time.
-  private static final String ZERO_TIME = "0001-01-01T00:00:00Z";
 
   private static final String BY_STORE = "stores_min_resolved_ts";
 
@@ -34,23 +32,13 @@ final class ClusterRoutes {
   }
 
   private JsonResponse cluster() {
-    return HttpApi.ok(
-        NODES
-            .objectNode()
-            .put("id", apiJson.clusterId())
-            .put("max_peer_count", driver.maxReplicas()));
+    return HttpApi.ok(new ClusterResponse(apiJson.clusterId(), driver.maxReplicas()));
   }
 
   private JsonResponse status() {
-    long bootstrapMillis = driver.withCluster(cluster -> cluster.bootstrappedMillis());
-    return HttpApi.ok(
-        NODES
-            .objectNode()
-            .put(
-                "raft_bootstrap_time",
-                bootstrapMillis == 0 ? ZERO_TIME : ApiJson.formatTime(bootstrapMillis))
-            .put("is_initialized", isReplicated())
-            .put("replication_status", ""));
+    long millis = driver.withCluster(cluster -> cluster.bootstrappedMillis());
+    var time = millis == 0 ? ClusterResponse.Status.ZERO_TIME : ApiJson.formatTime(millis);
+    return HttpApi.ok(new ClusterResponse.Status(time, isReplicated(), ""));
   }
 
   /// Whether the first Region has all its replicas or has been split.

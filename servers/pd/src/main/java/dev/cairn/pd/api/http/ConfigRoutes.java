@@ -3,7 +3,6 @@ package dev.cairn.pd.api.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.base.config.ConfigDialect;
@@ -30,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class ConfigRoutes {
   private static final String REJECT_LEADER = "reject-leader";
   private static final String LOG_LEVEL = "log.level";
-  private static final TextNode UPDATED = TextNode.valueOf("The config is updated.");
+  private static final String UPDATED = "The config is updated.";
 
   private static final ConfigDialect<Sections> DIALECT =
       new ConfigDialect<>(Sections.class, PdKeyRules.all());
@@ -50,7 +49,7 @@ final class ConfigRoutes {
     router.get("/config", _ -> HttpApi.ok(all()));
     router.get("/config/schedule", _ -> HttpApi.ok(schedule()));
     router.get("/config/replicate", _ -> HttpApi.ok(replication()));
-    router.get("/config/cluster-version", _ -> HttpApi.ok(TextNode.valueOf(clusterVersion)));
+    router.get("/config/cluster-version", _ -> HttpApi.ok(clusterVersion));
     router.get("/config/label-property", _ -> HttpApi.ok(labelProperties()));
     router.post(
         "/config",
@@ -215,7 +214,6 @@ final class ConfigRoutes {
     return HttpApi.ok(
         withoutEffect.isEmpty()
             ? UPDATED
-            : TextNode.valueOf(
-                UPDATED.asText() + " Warning: " + ConfigDialect.warning(withoutEffect)));
+            : UPDATED + " Warning: " + ConfigDialect.warning(withoutEffect));
   }
 }

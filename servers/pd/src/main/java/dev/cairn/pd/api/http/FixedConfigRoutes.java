@@ -3,7 +3,6 @@ package dev.cairn.pd.api.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 import java.util.Set;
 
@@ -71,7 +70,7 @@ record FixedConfigRoutes(String clusterVersion) {
           "a replication mode other than majority is not supported; set replication.mode on the"
               + " stores to replicate across zones");
     }
-    return HttpApi.ok(TextNode.valueOf("The replication mode is already majority."));
+    return HttpApi.ok("The replication mode is already majority.");
   }
 
   private JsonResponse setClusterVersion(JsonNode body) {
@@ -80,6 +79,6 @@ record FixedConfigRoutes(String clusterVersion) {
           "changing the cluster version is not supported: it is always %s, and Cairn enables features by format level; see `cairn ctl format-level`"
               .formatted(clusterVersion));
     }
-    return HttpApi.ok(TextNode.valueOf("The cluster version is already " + clusterVersion + "."));
+    return HttpApi.ok("The cluster version is already " + clusterVersion + ".");
   }
 }

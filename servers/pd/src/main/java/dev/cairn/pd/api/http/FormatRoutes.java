@@ -1,11 +1,11 @@
 package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.TextNode;
 import dev.cairn.base.format.FormatLevel;
+import dev.cairn.net.pdapi.FormatLevelResponse;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 import dev.cairn.pd.metadata.format.FormatCoordinator;
+import java.util.ArrayList;
 import java.util.Locale;
 
 /// The routes under `/format-level`: show the levels, set the hold, release it.
@@ -26,41 +26,33 @@ record FormatRoutes(FormatCoordinator formats) {
 
   private JsonResponse show() {
     var levels = formats.levels();
-    var out =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("active", levels.active().number())
-            .put("required", levels.required().number());
     var hold = formats.hold();
-    if (hold != null) {
-      out.put("hold", hold.number());
-    }
-    var members = out.putArray("members");
+    var members = new ArrayList<FormatLevelResponse.Node>();
     for (var node : formats.nodes()) {
-      var member =
-          members
-              .addObject()
-              .put("kind", node.kind().name().toLowerCase(Locale.ROOT))
-              .put("id", node.id())
-              .put("name", node.name());
       var report = formats.reportOf(node);
-      if (report != null) {
-        member
-            .put("supported", report.supported().number())
-            .put("marked", report.marked().number());
-      }
+      members.add(
+          new FormatLevelResponse.Node(
+              node.kind().name().toLowerCase(Locale.ROOT),
+              node.id(),
+              node.name(),
+              report == null ? null : report.supported().number(),
+              report == null ? null : report.marked().number()));
     }
-    return HttpApi.ok(out);
+    return HttpApi.ok(
+        new FormatLevelResponse(
+            levels.active().number(),
+            levels.required().number(),
+            hold == null ? null : hold.number(),
+            members));
   }
 
   private JsonResponse hold(FormatLevel level) {
     formats.holdAt(level);
-    return HttpApi.ok(TextNode.valueOf("The format level will not rise above " + level + "."));
+    return HttpApi.ok("The format level will not rise above " + level + ".");
   }
 
   private JsonResponse release() {
     formats.release();
-    return HttpApi.ok(
-        TextNode.valueOf("The format level rises once all members support a higher one."));
+    return HttpApi.ok("The format level rises once all members support a higher one.");
   }
 }

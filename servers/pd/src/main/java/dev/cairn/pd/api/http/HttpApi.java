@@ -2,6 +2,7 @@ package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.POJONode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpMethod;
@@ -16,7 +17,7 @@ import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.net.json.Json;
+import dev.cairn.net.pdapi.PdJson;
 import dev.cairn.pd.api.admission.MethodLimitRegistry;
 import dev.cairn.pd.metadata.format.FormatCoordinator;
 import dev.cairn.pd.metadata.membership.MembershipService;
@@ -256,6 +257,19 @@ public final class HttpApi {
     return new JsonResponse(HttpStatus.OK, body);
   }
 
+  /// `body` is a record of `net.pdapi`.
+  public static JsonResponse ok(Record body) {
+    return ok(new POJONode(body));
+  }
+
+  static JsonResponse ok(List<? extends Record> body) {
+    return ok(new POJONode(body));
+  }
+
+  public static JsonResponse ok(String message) {
+    return ok(TextNode.valueOf(message));
+  }
+
   public static JsonResponse error(HttpStatus status, String message) {
     return new JsonResponse(status, TextNode.valueOf(message));
   }
@@ -266,7 +280,7 @@ public final class HttpApi {
       return HttpResponse.of(response.status(), MediaType.PLAIN_TEXT_UTF_8, "");
     }
     try {
-      var bytes = Json.MAPPER.writerWithDefaultPrettyPrinter().writeValueAsBytes(body);
+      var bytes = PdJson.MAPPER.writerWithDefaultPrettyPrinter().writeValueAsBytes(body);
       return HttpResponse.of(
           response.status(),
           MediaType.JSON_UTF_8,

@@ -1,10 +1,9 @@
 package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.cairn.net.pdapi.KeyspaceResponse;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 import dev.cairn.pd.service.keyspace.KeyspaceException;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
@@ -62,7 +61,7 @@ record KeyspaceRoutes(KeyspaceManager keyspaces) {
 
   private static JsonResponse respond(Supplier<KeyspaceMeta> work) {
     try {
-      return HttpApi.ok(toJson(work.get()));
+      return HttpApi.ok(describe(work.get()));
     } catch (KeyspaceException failure) {
       return HttpApi.error(HttpStatus.INTERNAL_SERVER_ERROR, String.valueOf(failure.getMessage()));
     }
@@ -72,18 +71,12 @@ record KeyspaceRoutes(KeyspaceManager keyspaces) {
     var query = context.queryParams();
     int from = query.getInt("page_token", 0);
     int limit = query.getInt("limit", 0);
-    var out = JsonNodeFactory.instance.objectNode();
-    var page = out.putArray("keyspaces");
-    out.put("next_page_token", "");
-    out.put("next_id", keyspaces.nextId());
-    for (var entry : keyspaces.listFrom(from)) {
-      if (limit > 0 && page.size() == limit) {
-        out.put("next_page_token", String.valueOf(entry.getId()));
-        break;
-      }
-      page.add(toJson(entry));
-    }
-    return HttpApi.ok(out);
+    int nextId = keyspaces.nextId();
+    var all = keyspaces.listFrom(from);
+    int size = limit > 0 ? Math.min(limit, all.size()) : all.size();
+    var page = all.stream().limit(size).map(KeyspaceRoutes::describe).toList();
+    var token = size < all.size() ? String.valueOf(all.get(size).getId()) : "";
+    return HttpApi.ok(new KeyspaceResponse.Page(page, token, nextId));
   }
 
   private JsonResponse updateState(ServiceRequestContext context, JsonNode body) {
@@ -113,17 +106,13 @@ record KeyspaceRoutes(KeyspaceManager keyspaces) {
     return out;
   }
 
-  private static ObjectNode toJson(KeyspaceMeta keyspace) {
-    var out =
-        JsonNodeFactory.instance
-            .objectNode()
-            .put("id", keyspace.getId())
-            .put("name", keyspace.getName())
-            .put("state", keyspace.getState().name())
-            .put("created_at", keyspace.getCreatedAt())
-            .put("state_changed_at", keyspace.getStateChangedAt());
-    var config = out.putObject("config");
-    keyspace.getConfigMap().forEach(config::put);
-    return out;
+  private static KeyspaceResponse describe(KeyspaceMeta keyspace) {
+    return new KeyspaceResponse(
+        keyspace.getId(),
+        keyspace.getName(),
+        keyspace.getState().name(),
+        keyspace.getCreatedAt(),
+        keyspace.getStateChangedAt(),
+        keyspace.getConfigMap());
   }
 }

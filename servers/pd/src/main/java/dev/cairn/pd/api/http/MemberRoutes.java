@@ -1,7 +1,6 @@
 package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
@@ -46,10 +45,6 @@ record MemberRoutes(
     };
   }
 
-  private static JsonResponse okMessage(String text) {
-    return HttpApi.ok(TextNode.valueOf(text));
-  }
-
   private static String name(ServiceRequestContext context) {
     return String.valueOf(context.pathParam("name"));
   }
@@ -70,7 +65,7 @@ record MemberRoutes(
       throw new IllegalArgumentException("leader-priority must be an integer");
     }
     membershipService.setLeaderPriority(name(context), priority.asInt());
-    return okMessage("success");
+    return HttpApi.ok("success");
   }
 
   /// Replaces all labels of the member. A label with an empty value is left out.
@@ -87,27 +82,27 @@ record MemberRoutes(
     }
     labels.values().removeIf(String::isEmpty);
     membershipService.setLabels(name(context), labels);
-    return okMessage("The member's labels are updated.");
+    return HttpApi.ok("The member's labels are updated.");
   }
 
   private JsonResponse removeByName(ServiceRequestContext context, JsonNode unusedBody) {
     var removed = membershipService.remove(membershipService.find(name(context)).id());
-    return okMessage("removed, pd: " + removed.name());
+    return HttpApi.ok("removed, pd: " + removed.name());
   }
 
   private JsonResponse removeById(ServiceRequestContext context, JsonNode unusedBody) {
     long id = HttpApi.longPathParam(context, "id");
     membershipService.remove(id);
-    return okMessage("removed, pd: " + Long.toUnsignedString(id));
+    return HttpApi.ok("removed, pd: " + Long.toUnsignedString(id));
   }
 
   private JsonResponse resign() {
     membershipService.resign();
-    return okMessage("The resign command is submitted.");
+    return HttpApi.ok("The resign command is submitted.");
   }
 
   private JsonResponse transfer(ServiceRequestContext context, JsonNode unusedBody) {
     membershipService.transferTo(membershipService.find(name(context)));
-    return okMessage("The transfer command is submitted.");
+    return HttpApi.ok("The transfer command is submitted.");
   }
 }

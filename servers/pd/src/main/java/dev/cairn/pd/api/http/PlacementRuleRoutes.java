@@ -4,12 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.schedule.driver.SchedulingCoordinator;
@@ -23,7 +21,6 @@ import dev.cairn.pd.schedule.rule.RuleSet;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -148,7 +145,7 @@ final class PlacementRuleRoutes {
         return disabledResponse();
       }
       scheduling.rules().update(work);
-      return HttpApi.ok(TextNode.valueOf(successMessage));
+      return HttpApi.ok(successMessage);
     });
   }
 
@@ -251,17 +248,11 @@ final class PlacementRuleRoutes {
     for (var ruleFit : fit.rules()) {
       var entry = ruleFits.addObject().put("isolation-score", ruleFit.isolation());
       entry.set("rule", RuleJson.toJson(ruleFit.rule()));
-      entry.set("peers", peers(ruleFit.peers()));
-      entry.set("peers-different-role", peers(ruleFit.peersInOtherRole(region)));
+      entry.putPOJO("peers", ApiJson.peers(ruleFit.peers()));
+      entry.putPOJO("peers-different-role", ApiJson.peers(ruleFit.peersInOtherRole(region)));
     }
-    out.set("orphan-peers", peers(fit.orphans()));
+    out.putPOJO("orphan-peers", ApiJson.peers(fit.orphans()));
     return HttpApi.ok(out);
-  }
-
-  private static ArrayNode peers(List<Peer> peers) {
-    var out = NODES.arrayNode();
-    peers.forEach(peer -> out.add(ApiJson.peer(peer)));
-    return out;
   }
 
   private static JsonResponse rules(Collection<PlacementRule> rules) {

@@ -3,7 +3,6 @@ package dev.cairn.pd.api.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import dev.cairn.pd.api.admission.MethodLimit;
 import dev.cairn.pd.api.admission.MethodLimitRegistry;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
@@ -63,7 +62,7 @@ final class RateLimitRoutes {
               + "\": \"true\"} or \"false\"");
     }
     limits.setEnabled(Boolean.parseBoolean(requested.asText()));
-    return HttpApi.ok(TextNode.valueOf("The service-middleware config is updated."));
+    return HttpApi.ok("The service-middleware config is updated.");
   }
 
   /// Updates the fields of a limit that the body contains and keeps the others.
@@ -78,7 +77,7 @@ final class RateLimitRoutes {
     var qps = body.path("qps");
     var concurrency = body.path("concurrency");
     if (!qps.isNumber() && !concurrency.isNumber()) {
-      return HttpApi.ok(TextNode.valueOf("gRPC limiter is not changed."));
+      return HttpApi.ok("gRPC limiter is not changed.");
     }
     var before = limits.all().getOrDefault(method, MethodLimit.NONE);
     // Tools also remove a limit by sending a negative value.
@@ -88,9 +87,6 @@ final class RateLimitRoutes {
             concurrency.isNumber() ? Math.max(0, concurrency.asLong()) : before.concurrency());
     limits.setLimit(method, limit);
     return HttpApi.ok(
-        TextNode.valueOf(
-            limit.equals(MethodLimit.NONE)
-                ? "gRPC limiter is deleted."
-                : "gRPC limiter is updated."));
+        limit.equals(MethodLimit.NONE) ? "gRPC limiter is deleted." : "gRPC limiter is updated.");
   }
 }

@@ -97,7 +97,7 @@ final class RegionLabelRoutes {
       labels.patch(deleted, rules);
       return labels;
     });
-    return HttpApi.ok(TextNode.valueOf(action + " successfully."));
+    return HttpApi.ok(action + " successfully.");
   }
 
   private static String id(ServiceRequestContext context) {
@@ -120,7 +120,7 @@ final class RegionLabelRoutes {
           labels.patch(List.of(id), List.of());
           return exists;
         });
-    return existed ? HttpApi.ok(TextNode.valueOf("Delete rule successfully.")) : notFound(id);
+    return existed ? HttpApi.ok("Delete rule successfully.") : notFound(id);
   }
 
   private static JsonResponse notFound(String id) {

@@ -5,6 +5,7 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.net.pdapi.RegionResponse;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
@@ -12,7 +13,6 @@ import dev.cairn.pd.service.keyspace.KeyspaceException;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import dev.cairn.pd.service.keyspace.KeyspaceRanges;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 /// ([RegionHealthClassifier]) or the top ones by a statistic, and report totals. Thread-safe.
 final class RegionRoutes {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
-  private static final HexFormat HEX = HexFormat.of().withUpperCase();
   private static final String BY_KEY = "/region/key/";
   private static final int LIMIT_DEFAULT = 16;
   private static final int LIMIT_MAX = 10_240;
@@ -99,7 +98,7 @@ final class RegionRoutes {
   }
 
   private JsonResponse count() {
-    return HttpApi.ok(NODES.objectNode().put("count", driver.regionCount()).putNull("regions"));
+    return HttpApi.ok(new RegionResponse.Count(driver.regionCount(), null));
   }
 
   private JsonResponse byId(ServiceRequestContext context) {
@@ -185,19 +184,15 @@ final class RegionRoutes {
     for (var info : all()) {
       var range = info.region().range();
       if (!range.start().equals(end)) {
-        out.addArray().add(hex(end)).add(hex(range.start()));
+        out.addArray().add(ApiJson.hex(end)).add(ApiJson.hex(range.start()));
       }
       end = range.end();
       unbounded = end.isEmpty();
     }
     if (!unbounded) {
-      out.addArray().add(hex(end)).add("");
+      out.addArray().add(ApiJson.hex(end)).add("");
     }
     return HttpApi.ok(out);
-  }
-
-  private static String hex(Key key) {
-    return HEX.formatHex(key.bytes());
   }
 
   /// A histogram of Regions whose bucket width is the `bound` parameter, but at least `minBound`.
@@ -218,7 +213,7 @@ final class RegionRoutes {
   private JsonResponse replicated(ServiceRequestContext context) {
     var keys = QueryKeyDecoder.ofHex(context);
     var range = new KeyRange(keys.parameter("startKey"), keys.parameter("endKey"));
-    return HttpApi.ok(NODES.textNode(ReplicationProgress.of(driver, range).name()));
+    return HttpApi.ok(ReplicationProgress.of(driver, range).name());
   }
 
   private JsonResponse stats(ServiceRequestContext context) {

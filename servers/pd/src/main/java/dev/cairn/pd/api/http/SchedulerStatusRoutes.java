@@ -30,15 +30,15 @@ record SchedulerStatusRoutes(PlacementDriver driver, Clock clock) {
 
   private JsonResponse list(ServiceRequestContext context) {
     var query = context.queryParams();
-    return HttpApi.ok(
-        driver.withCoordinator(scheduling -> {
-          var schedulers = scheduling.schedulers();
-          return switch (query.get("status", "")) {
+    return driver.withCoordinator(scheduling -> {
+      var schedulers = scheduling.schedulers();
+      return HttpApi.ok(
+          switch (query.get("status", "")) {
             case "paused" -> paused(schedulers, query.contains("timestamp"));
             case "disabled" -> sorted(schedulers.disabledNames());
             default -> sorted(schedulers.names());
-          };
-        }));
+          });
+    });
   }
 
   private static ArrayNode sorted(Collection<String> names) {

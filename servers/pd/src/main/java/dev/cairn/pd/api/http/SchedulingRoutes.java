@@ -3,10 +3,11 @@ package dev.cairn.pd.api.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.base.config.ConfigText;
+import dev.cairn.net.pdapi.OperatorResponse;
+import dev.cairn.net.pdapi.RegionResponse;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 import dev.cairn.pd.schedule.driver.OperatorRequestResult;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
@@ -62,7 +63,7 @@ final class SchedulingRoutes {
     for (var running : driver.withCoordinator(scheduling -> scheduling.operators().all())) {
       var operatorKinds = List.of(running.operator().kind().text().split(","));
       if (kinds.isEmpty() || kinds.stream().anyMatch(operatorKinds::contains)) {
-        out.add(query.contains("object") ? toJson(running) : TextNode.valueOf(text(running)));
+        out.addPOJO(query.contains("object") ? describe(running) : text(running));
       }
     }
     return HttpApi.ok(out);
@@ -71,12 +72,12 @@ final class SchedulingRoutes {
   private JsonResponse operator(ServiceRequestContext context) {
     long region = HttpApi.longPathParam(context, "id");
     var status = driver.operator(region);
-    return status == null
-        ? HttpApi.error(HttpStatus.NOT_FOUND, "region " + region + " has no recent operator")
-        : HttpApi.ok(
-            context.queryParams().contains("object")
-                ? toJson(status)
-                : TextNode.valueOf("status: " + status.state() + ", operator: " + text(status)));
+    if (status == null) {
+      return HttpApi.error(HttpStatus.NOT_FOUND, "region " + region + " has no recent operator");
+    }
+    return context.queryParams().contains("object")
+        ? HttpApi.ok(describe(status))
+        : HttpApi.ok("status: " + status.state() + ", operator: " + text(status));
   }
 
   /// The operators that have ended since the Unix time in the parameter `from`.
@@ -118,23 +119,20 @@ final class SchedulingRoutes {
     return String.join(", ", status.operator().steps().stream().map(String::valueOf).toList());
   }
 
-  private static ObjectNode toJson(OperatorStatus status) {
+  private static OperatorResponse describe(OperatorStatus status) {
     var operator = status.operator();
-    var out =
-        NODES
-            .objectNode()
-            .put("desc", operator.description())
-            .put("brief", steps(status))
-            .put("region_id", operator.regionId())
-            .put("kind", OperatorCodes.of(operator.kind()))
-            .put("kind_name", operator.kind().text())
-            .put("timeout", UnitFormat.duration(operator.timeout()))
-            .put("status", OperatorCodes.of(status.state()))
-            .put("status_name", status.state().name());
-    out.putObject("region_epoch")
-        .put("conf_ver", operator.originEpoch().confVer())
-        .put("version", operator.originEpoch().version());
-    return status.reason().isEmpty() ? out : out.put("reason", status.reason());
+    return new OperatorResponse(
+        operator.description(),
+        steps(status),
+        operator.regionId(),
+        OperatorCodes.of(operator.kind()),
+        operator.kind().text(),
+        UnitFormat.duration(operator.timeout()),
+        OperatorCodes.of(status.state()),
+        status.state().name(),
+        new RegionResponse.Epoch(
+            operator.originEpoch().confVer(), operator.originEpoch().version()),
+        status.reason());
   }
 
   private JsonResponse addOperator(JsonNode body) {
@@ -143,7 +141,7 @@ final class SchedulingRoutes {
         if (command != null) {
           commandSender.accept(List.of(command));
         }
-        yield okMessage("The operator is created.");
+        yield HttpApi.ok("The operator is created.");
       }
       case OperatorRequestResult.Refused(var reason) ->
           HttpApi.error(HttpStatus.BAD_REQUEST, reason);
@@ -161,7 +159,7 @@ final class SchedulingRoutes {
           return busy;
         });
     return wasRunning
-        ? okMessage("The pending operator is canceled.")
+        ? HttpApi.ok("The pending operator is canceled.")
         : HttpApi.error(HttpStatus.NOT_FOUND, "region " + region + " has no operator");
   }
 
@@ -170,7 +168,7 @@ final class SchedulingRoutes {
       throw new IllegalArgumentException("the body must be an object with the scheduler's name");
     }
     SchedulerRequestHandler.addScheduler(object, driver);
-    return okMessage("The scheduler is created.");
+    return HttpApi.ok("The scheduler is created.");
   }
 
   /// For a per-store scheduler, a name that ends in a store id removes only that store.
@@ -185,13 +183,13 @@ final class SchedulingRoutes {
       }
     }
     return driver.withCoordinator(scheduling -> scheduling.schedulers().remove(name))
-        ? okMessage("The scheduler is removed.")
+        ? HttpApi.ok("The scheduler is removed.")
         : notFound(name);
   }
 
   private JsonResponse removeStore(String name, long store) {
     return driver.withCoordinator(scheduling -> scheduling.schedulers().removeStore(name, store))
-        ? okMessage("The scheduler is removed.")
+        ? HttpApi.ok("The scheduler is removed.")
         : notFound(name + " for store " + store);
   }
 
@@ -204,7 +202,7 @@ final class SchedulingRoutes {
     var name = name(context);
     var duration = Duration.ofSeconds(delay.asLong());
     return driver.withCoordinator(scheduling -> scheduling.schedulers().pause(name, duration))
-        ? okMessage("Pause or resume the scheduler successfully.")
+        ? HttpApi.ok("Pause or resume the scheduler successfully.")
         : notFound(name);
   }
 
@@ -238,7 +236,7 @@ final class SchedulingRoutes {
       var changes = ConfigJson.fromJson(body, current);
       driver.withCoordinator(scheduling -> scheduling.schedulers().add(name, changes));
     }
-    return okMessage("Config is updated.");
+    return HttpApi.ok("Config is updated.");
   }
 
   private static void requireKnown(String scheduler, JsonNode changes, Set<String> known) {
@@ -253,10 +251,6 @@ final class SchedulingRoutes {
 
   private static String name(ServiceRequestContext context) {
     return String.valueOf(context.pathParam("name"));
-  }
-
-  private static JsonResponse okMessage(String text) {
-    return HttpApi.ok(TextNode.valueOf(text));
   }
 
   private static JsonResponse notFound(String scheduler) {

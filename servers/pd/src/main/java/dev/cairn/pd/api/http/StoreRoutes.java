@@ -5,7 +5,6 @@ import static dev.cairn.pd.api.http.HttpApi.API;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.ServerBuilder;
@@ -139,7 +138,7 @@ final class StoreRoutes {
       if (store.condition() != StoreInfo.Condition.TOMBSTONE) {
         var entry = out.putObject(Long.toString(store.id()));
         for (StoreLimitType limitType : StoreLimitType.values()) {
-          entry.set(limitType.text(), ApiJson.number(store.tuning().limit(limitType)));
+          entry.putPOJO(limitType.text(), ApiJson.number(store.tuning().limit(limitType)));
         }
       }
     }
@@ -148,13 +147,9 @@ final class StoreRoutes {
 
   // Updates
 
-  private static JsonResponse okMessage(String message) {
-    return HttpApi.ok(TextNode.valueOf(message));
-  }
-
   private static JsonResponse toResponse(StoreChangeResult outcome, String successMessage) {
     return switch (outcome) {
-      case StoreChangeResult.Done _ -> okMessage(successMessage);
+      case StoreChangeResult.Done _ -> HttpApi.ok(successMessage);
       case StoreChangeResult.Unknown unknown ->
           HttpApi.error(HttpStatus.NOT_FOUND, unknown.message());
       case StoreChangeResult.Removed removed -> HttpApi.error(HttpStatus.GONE, removed.message());
@@ -240,7 +235,7 @@ final class StoreRoutes {
     var ttl = HttpApi.ttl(context);
     if (ttl != null && driver.store(id) != null) {
       setTemporaryLimit(id, types, rate, ttl);
-      return okMessage("The store's limit is updated.");
+      return HttpApi.ok("The store's limit is updated.");
     }
     return updateTuning(context, withLimits(types, rate), "The store's limit is updated.");
   }
@@ -289,7 +284,7 @@ final class StoreRoutes {
     } else {
       setLimitsByLabel(labels, withLimits(types, rate));
     }
-    return okMessage("Set store limit successfully.");
+    return HttpApi.ok("Set store limit successfully.");
   }
 
   /// Updates the stores that have at least one of the labels.
@@ -309,7 +304,7 @@ final class StoreRoutes {
   private JsonResponse removeTombstones() {
     var remaining = driver.withCluster(cluster -> cluster.purgeTombstones());
     return remaining.isEmpty()
-        ? okMessage("Remove tombstone successfully.")
+        ? HttpApi.ok("Remove tombstone successfully.")
         : HttpApi.error(
             HttpStatus.INTERNAL_SERVER_ERROR,
             "failed stores: "

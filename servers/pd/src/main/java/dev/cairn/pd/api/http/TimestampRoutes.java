@@ -1,7 +1,6 @@
 package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.common.HttpStatus;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 import dev.cairn.pd.service.tso.TsoAllocator;
@@ -33,6 +32,6 @@ final class TimestampRoutes {
     return oracle
         .resetTimestamp(Long.parseUnsignedLong(tso), force.asBoolean())
         .map(reason -> HttpApi.error(HttpStatus.FORBIDDEN, reason))
-        .orElseGet(() -> HttpApi.ok(TextNode.valueOf("Reset ts successfully.")));
+        .orElseGet(() -> HttpApi.ok("Reset ts successfully."));
   }
 }

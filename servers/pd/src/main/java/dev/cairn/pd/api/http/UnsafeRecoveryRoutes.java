@@ -3,17 +3,16 @@ package dev.cairn.pd.api.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.config.ConfigDialect;
+import dev.cairn.net.pdapi.UnsafeRecoveryResponse;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.schedule.unsaferecovery.RecoveryPlanFormatter;
 import dev.cairn.pd.schedule.unsaferecovery.UnsafeRecoveryController;
+import dev.cairn.pd.schedule.unsaferecovery.UnsafeRecoveryPlan;
 import dev.cairn.pd.schedule.unsaferecovery.UnsafeRecoveryProgress;
-import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
@@ -55,7 +54,7 @@ final class UnsafeRecoveryRoutes {
   private JsonResponse plan(ServiceRequestContext context) {
     var text = context.queryParams().get("stores", "");
     if (text.isEmpty()) {
-      return HttpApi.ok(toJson(driver.withUnsafeRecovery(UnsafeRecoveryController::progress)));
+      return HttpApi.ok(describe(driver.withUnsafeRecovery(UnsafeRecoveryController::progress)));
     }
     var stores = new TreeSet<Long>();
     for (var item : text.split(",", -1)) {
@@ -64,12 +63,11 @@ final class UnsafeRecoveryRoutes {
       }
       stores.add(Long.parseLong(item));
     }
-    return HttpApi.ok(
-        driver.withUnsafeRecovery(recovery -> {
-          validate(recovery, stores);
-          recovery.startDryRun(stores);
-          return toJson(recovery.progress());
-        }));
+    return driver.withUnsafeRecovery(recovery -> {
+      validate(recovery, stores);
+      recovery.startDryRun(stores);
+      return HttpApi.ok(describe(recovery.progress()));
+    });
   }
 
   private JsonResponse start(JsonNode body) {
@@ -92,7 +90,7 @@ final class UnsafeRecoveryRoutes {
     var ignored =
         body.propertyStream().map(Map.Entry::getKey).filter(key -> !key.equals("stores")).toList();
     var warning = ignored.isEmpty() ? "" : " Warning: " + ConfigDialect.warning(ignored);
-    return HttpApi.ok(TextNode.valueOf("Request has been accepted." + warning));
+    return HttpApi.ok("Request has been accepted." + warning);
   }
 
   private static void validate(UnsafeRecoveryController recovery, Set<Long> stores) {
@@ -103,33 +101,33 @@ final class UnsafeRecoveryRoutes {
         });
   }
 
-  private static ObjectNode toJson(UnsafeRecoveryProgress progress) {
-    var out = NODES.objectNode().put("state", progress.state().name().toLowerCase(Locale.ROOT));
-    progress.failedStores().stream().sorted().forEach(out.putArray("stores")::add);
-    progress.awaited().stream().sorted().forEach(out.putArray("awaited")::add);
-    progress.done().forEach(out.putArray("done")::add);
+  private static UnsafeRecoveryResponse describe(UnsafeRecoveryProgress progress) {
     var plan = progress.plan();
-    if (plan == null) {
-      return out;
-    }
-    var regions = out.putArray("regions");
-    for (var survivor : plan.survivors()) {
-      range(regions.addObject(), survivor.region().range())
-          .put("id", survivor.region().id())
-          .put("store_id", survivor.chosen().store())
-          .put("last_term", survivor.chosen().lastTerm())
-          .put("last_index", survivor.chosen().lastIndex())
-          .put("what", RecoveryPlanFormatter.describe(survivor));
-    }
-    var empty = out.putArray("empty");
-    plan.holes().forEach(hole -> range(empty.addObject(), hole));
-    return out;
+    return new UnsafeRecoveryResponse(
+        progress.state().name().toLowerCase(Locale.ROOT),
+        progress.failedStores().stream().sorted().toList(),
+        progress.awaited().stream().sorted().toList(),
+        progress.done(),
+        plan == null
+            ? null
+            : plan.survivors().stream().map(UnsafeRecoveryRoutes::survivor).toList(),
+        plan == null ? null : plan.holes().stream().map(UnsafeRecoveryRoutes::range).toList());
   }
 
-  private static ObjectNode range(ObjectNode out, KeyRange range) {
-    var hex = HexFormat.of().withUpperCase();
-    return out.put("start_key", hex.formatHex(range.start().bytes()))
-        .put("end_key", hex.formatHex(range.end().bytes()));
+  private static UnsafeRecoveryResponse.Survivor survivor(UnsafeRecoveryPlan.Survivor survivor) {
+    var region = survivor.region();
+    return new UnsafeRecoveryResponse.Survivor(
+        ApiJson.hex(region.range().start()),
+        ApiJson.hex(region.range().end()),
+        region.id(),
+        survivor.chosen().store(),
+        survivor.chosen().lastTerm(),
+        survivor.chosen().lastIndex(),
+        RecoveryPlanFormatter.describe(survivor));
+  }
+
+  private static UnsafeRecoveryResponse.Range range(KeyRange range) {
+    return new UnsafeRecoveryResponse.Range(ApiJson.hex(range.start()), ApiJson.hex(range.end()));
   }
 
   /// Upstream's format: stages with a title, a time and detail lines.

@@ -2,9 +2,9 @@ package dev.cairn.pd.feature.gc;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.common.HttpStatus;
 import dev.cairn.base.env.Clock;
+import dev.cairn.net.pdapi.GcResponse;
 import dev.cairn.net.placement.FeedTotals;
 import dev.cairn.pd.api.http.HttpApi;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
@@ -85,7 +85,7 @@ record GcBarrierRoutes(GcStateManager states, Clock clock) {
               .formatted(id, PROTECTED.getOrDefault(id, "use `cairn ctl gc remove-barrier`")));
     }
     removeFrom(GcScope.CLUSTER, id);
-    return HttpApi.ok(TextNode.valueOf("Delete service GC safepoint successfully."));
+    return HttpApi.ok("Delete service GC safepoint successfully.");
   }
 
   private JsonResponse remove(JsonNode body) {
@@ -105,8 +105,7 @@ record GcBarrierRoutes(GcStateManager states, Clock clock) {
             HttpStatus.NOT_FOUND,
             "the scope %s has no GC barrier '%s'; %s".formatted(scope.label(), id, locate(id)));
       }
-      return HttpApi.ok(
-          JsonNodeFactory.instance.objectNode().put("id", id).put("scope", scope.label()));
+      return HttpApi.ok(new GcResponse.Removed(id, scope.label()));
     } catch (KeyspaceException e) {
       return HttpApi.error(HttpStatus.NOT_FOUND, String.valueOf(e.getMessage()));
     }

@@ -1,10 +1,8 @@
 package dev.cairn.pd.feature.gc;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.common.HttpStatus;
+import dev.cairn.net.pdapi.GcResponse;
 import dev.cairn.pd.api.http.HttpApi;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 import dev.cairn.pd.api.http.JsonRouter;
@@ -13,6 +11,7 @@ import dev.cairn.pd.service.keyspace.KeyspaceException;
 import dev.cairn.pd.service.safepoint.GcBarrier;
 import dev.cairn.pd.service.safepoint.GcOwner;
 import dev.cairn.pd.service.safepoint.GcScope;
+import dev.cairn.pd.service.safepoint.GcState;
 import dev.cairn.pd.service.safepoint.GcStateManager;
 import java.math.BigInteger;
 import java.util.List;
@@ -27,24 +26,22 @@ record GcRoutes(GcStateManager states, PlacementDriver driver) {
   }
 
   private JsonResponse show() {
-    var out = JsonNodeFactory.instance.objectNode();
     var lifeTime =
         driver.withCoordinator(scheduling -> scheduling.settings().schedule().gcLifeTime());
-    out.put("gc_life_time_seconds", lifeTime.toSeconds());
-    var scopes = out.putArray("scopes");
-    for (var state : states.states()) {
-      var scope = scopes.addObject().put("scope", state.scope().label());
-      if (!state.scope().isCluster()) {
-        scope.put("keyspace", states.keyspaces().get(state.scope().keyspace()).getName());
-      }
-      scope
-          .put("owner", state.owner().label())
-          .put("txn_safe_point", unsigned(state.txnSafePoint()))
-          .put("gc_safe_point", unsigned(state.gcSafePoint()));
-      addBarriers(scope.putArray("barriers"), state.barriers());
-    }
-    addBarriers(out.putArray("global_barriers"), states.globalBarriers());
-    return HttpApi.ok(out);
+    var scopes = states.states().stream().map(this::scope).toList();
+    return HttpApi.ok(
+        new GcResponse(lifeTime.toSeconds(), scopes, barriers(states.globalBarriers())));
+  }
+
+  private GcResponse.Scope scope(GcState state) {
+    var scope = state.scope();
+    return new GcResponse.Scope(
+        scope.label(),
+        scope.isCluster() ? "" : states.keyspaces().get(scope.keyspace()).getName(),
+        state.owner().label(),
+        unsigned(state.txnSafePoint()),
+        unsigned(state.gcSafePoint()),
+        barriers(state.barriers()));
   }
 
   private JsonResponse setOwner(JsonNode body) {
@@ -56,7 +53,7 @@ record GcRoutes(GcStateManager states, PlacementDriver driver) {
               ? states.ownScopeOf(states.keyspaces().get(body.path("keyspace").asText()).getId())
               : GcScope.CLUSTER;
       states.update(scope, points -> points.setOwner(owner));
-      return HttpApi.ok(TextNode.valueOf("GC owner of " + scope.label() + ": " + owner.label()));
+      return HttpApi.ok("GC owner of " + scope.label() + ": " + owner.label());
     } catch (KeyspaceException e) {
       return HttpApi.error(HttpStatus.NOT_FOUND, String.valueOf(e.getMessage()));
     }
@@ -81,13 +78,12 @@ record GcRoutes(GcStateManager states, PlacementDriver driver) {
     throw new IllegalArgumentException("owner must be pd or client, not '" + label + "'");
   }
 
-  private static void addBarriers(ArrayNode out, List<GcBarrier> barriers) {
-    for (var barrier : barriers) {
-      out.addObject()
-          .put("id", barrier.id())
-          .put("timestamp", unsigned(barrier.timestamp()))
-          .put("ttl_seconds", barrier.ttlSeconds());
-    }
+  private static List<GcResponse.Barrier> barriers(List<GcBarrier> barriers) {
+    return barriers.stream()
+        .map(barrier ->
+            new GcResponse.Barrier(
+                barrier.id(), unsigned(barrier.timestamp()), barrier.ttlSeconds()))
+        .toList();
   }
 
   static BigInteger unsigned(long timestamp) {

@@ -2,7 +2,6 @@ package dev.cairn.pd.feature.quota;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.TextNode;
 import com.linecorp.armeria.common.HttpStatus;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.pd.api.http.HttpApi;
@@ -73,16 +72,15 @@ record QuotaRoutes(ResourceControl control, KeyspaceManager keyspaces, Placement
     TenantQuota.parse(TenantQuota.id(tenant), body.path("ru_per_sec").asText())
         .save(control.etcd());
     return HttpApi.ok(
-        TextNode.valueOf(
-            "The quota is set."
-                + (tenant.hasName()
-                    ? " It applies to clients that present a certificate with this name."
-                    : "")));
+        "The quota is set."
+            + (tenant.hasName()
+                ? " It applies to clients that present a certificate with this name."
+                : ""));
   }
 
   private JsonResponse delete(JsonNode body) {
     return TenantQuota.delete(control.etcd(), tenant(body))
-        ? HttpApi.ok(TextNode.valueOf("The quota is deleted."))
+        ? HttpApi.ok("The quota is deleted.")
         : HttpApi.error(HttpStatus.NOT_FOUND, "there is no such quota");
   }
 

@@ -1,10 +1,17 @@
 package dev.cairn.pd.service.backupschedule;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.cairn.base.config.ByteSize;
 import dev.cairn.base.config.DurationText;
 import dev.cairn.base.tso.Timestamps;
+import dev.cairn.net.pdapi.BackupScheduleResponse;
+import dev.cairn.net.pdapi.BackupScheduleResponse.Backup;
+import dev.cairn.net.pdapi.BackupScheduleResponse.Failure;
+import dev.cairn.net.pdapi.BackupScheduleResponse.Log;
+import dev.cairn.net.pdapi.BackupScheduleResponse.Run;
+import dev.cairn.net.pdapi.BackupScheduleResponse.Schedule;
+import dev.cairn.net.pdapi.BackupScheduleResponse.Window;
+import dev.cairn.net.pdapi.PdJson;
 import dev.cairn.net.placement.LogTaskState;
 import dev.cairn.pd.service.logbackup.StorageUrls;
 import java.time.Duration;
@@ -174,12 +181,32 @@ public record ScheduleStatus(
 
   /// The body of `GET /pd/api/v1/backup-schedule`.
   public ObjectNode toJson() {
-    var out = JsonNodeFactory.instance.objectNode().put("state", state());
-    var problems = out.putArray("problems");
-    if (!exists()) {
-      return out;
-    }
-    failures().forEach(problems::add);
+    return PdJson.MAPPER.valueToTree(exists() ? describe() : BackupScheduleResponse.Summary.NONE);
+  }
+
+  private BackupScheduleResponse describe() {
+    var run = record.getRun();
+    return new BackupScheduleResponse(
+        state(),
+        problems(),
+        isOverdue(),
+        describeSchedule(),
+        lastBackup().getBackupTs() == 0 ? null : describeLastBackup(),
+        record.getProgress().getBackups(),
+        hasWindow() ? new Window(time(windowStartMillis()), time(windowEndMillis())) : null,
+        new Log(logState(), log.hasTask() ? log.getTask().getStorageUrl() : null, ownsLog()),
+        record.getFailures() > 0
+            ? new Failure(time(millis(record.getFailureTs())), record.getFailure())
+            : null,
+        isRunning() ? new Run(run.getStoreId(), run.getPhase(), time(millis(run.getId()))) : null,
+        isRunning() || lacksCredentials ? null : time(nextRunMillis()),
+        /* requested= */ (record.getChanged() || record.getRequestedTs() != 0)
+            && record.getRetryTs() == 0
+            && !lacksCredentials);
+  }
+
+  private List<String> problems() {
+    var problems = new ArrayList<>(failures());
     if (isOverdue()) {
       problems.add(
           "a full backup has been due since %s%s"
@@ -187,21 +214,10 @@ public record ScheduleStatus(
                   time(intervalEndMillis()),
                   isRunning() || !isRunDue() ? "" : ", and no store runs the schedule"));
     }
-    out.put("overdue", isOverdue());
-    putSchedule(out.putObject("schedule"));
-    putBackups(out);
-    out.putObject("log")
-        .put("state", logState())
-        .put("storage", log.hasTask() ? log.getTask().getStorageUrl() : null)
-        .put("owned", ownsLog());
-    putRuns(out);
-    return out;
+    return problems;
   }
 
   private String state() {
-    if (!exists()) {
-      return "none";
-    }
     if (isFailing()) {
       return "failing";
     }
@@ -211,55 +227,26 @@ public record ScheduleStatus(
     return lastBackup().getBackupTs() == 0 ? "pending" : "ok";
   }
 
-  private void putSchedule(ObjectNode out) {
+  private Schedule describeSchedule() {
     var schedule = record.getSchedule();
-    out.put("storage", StorageUrls.location(schedule.getStorageUrl()))
-        .put("interval", DurationText.of(Duration.ofMillis(schedule.getIntervalMs())))
-        .put("retention", DurationText.of(Duration.ofMillis(schedule.getRetentionMs())))
-        .put("rate-limit", ByteSize.ofBytes(schedule.getRateLimit()).toString())
-        .put("flush-interval", DurationText.of(Duration.ofMillis(schedule.getFlushIntervalMs())))
-        .put("key-file", schedule.getKeyFile().isEmpty() ? null : schedule.getKeyFile())
-        .put("set_by", schedule.getSetBy());
+    return new Schedule(
+        StorageUrls.location(schedule.getStorageUrl()),
+        DurationText.of(Duration.ofMillis(schedule.getIntervalMs())),
+        DurationText.of(Duration.ofMillis(schedule.getRetentionMs())),
+        ByteSize.ofBytes(schedule.getRateLimit()).toString(),
+        DurationText.of(Duration.ofMillis(schedule.getFlushIntervalMs())),
+        schedule.getKeyFile().isEmpty() ? null : schedule.getKeyFile(),
+        schedule.getSetBy());
   }
 
-  private void putBackups(ObjectNode out) {
-    out.putNull("last_backup").put("backups", record.getProgress().getBackups());
-    if (lastBackup().getBackupTs() != 0) {
-      out.putObject("last_backup")
-          .put("path", lastBackup().getPath())
-          .put("time", time(millis(lastBackup().getBackupTs())))
-          .put("ts", lastBackup().getBackupTs())
-          .put("age_seconds", lastBackupAge().toSeconds())
-          .put("bytes", lastBackup().getStoredBytes());
-    }
-    out.putNull("recoverable");
-    if (hasWindow()) {
-      out.putObject("recoverable")
-          .put("from", time(windowStartMillis()))
-          .put("to", time(windowEndMillis()));
-    }
-  }
-
-  private void putRuns(ObjectNode out) {
-    out.putNull("last_failure").putNull("running");
-    if (record.getFailures() > 0) {
-      out.putObject("last_failure")
-          .put("time", time(millis(record.getFailureTs())))
-          .put("message", record.getFailure());
-    }
-    if (isRunning()) {
-      var run = record.getRun();
-      out.putObject("running")
-          .put("store_id", run.getStoreId())
-          .put("phase", run.getPhase())
-          .put("since", time(millis(run.getId())));
-    }
-    out.put("next_run", isRunning() || lacksCredentials ? null : time(nextRunMillis()));
-    out.put(
-        "requested",
-        (record.getChanged() || record.getRequestedTs() != 0)
-            && record.getRetryTs() == 0
-            && !lacksCredentials);
+  private Backup describeLastBackup() {
+    var backup = lastBackup();
+    return new Backup(
+        backup.getPath(),
+        time(millis(backup.getBackupTs())),
+        backup.getBackupTs(),
+        lastBackupAge().toSeconds(),
+        backup.getStoredBytes());
   }
 
   private static long millis(long ts) {
