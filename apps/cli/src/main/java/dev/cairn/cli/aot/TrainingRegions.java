@@ -1,6 +1,5 @@
 package dev.cairn.cli.aot;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.embedded.internal.ReadinessWaiter;
@@ -30,28 +29,23 @@ final class TrainingRegions {
       waiter.await(_ -> {});
       TrainingCommands.run(pdAddress, "ctl split --txn " + String.join(" ", splitKeys));
       waiter.awaitCondition(() ->
-          pd.get("/regions").path("regions").size() > splitKeys.size()
-              ? ""
-              : "the split is not complete");
+          pd.regions("/regions").size() > splitKeys.size() ? "" : "the split is not complete");
       var stores = PdClient.await(cluster.pd().stores(false));
       int next = 0;
-      for (var region : pd.get("/regions").path("regions")) {
+      for (var region : pd.regions("/regions")) {
         long store = stores.get(next++ % STORES).getId();
-        waiter.awaitCondition(() -> moveLeader(pd, region.path("id").asLong(), store));
+        waiter.awaitCondition(() -> moveLeader(pd, region.id(), store));
       }
     }
   }
 
   /// Returns what is missing; empty once `store` leads the Region.
   private static String moveLeader(PdHttpClient pd, long region, long store) {
-    if (pd.get("/region/id/" + region).path("leader").path("store_id").asLong() == store) {
+    if (pd.leaderStore(region) == store) {
       return "";
     }
-    var operator = JsonNodeFactory.instance.objectNode().put("name", "transfer-leader");
     try {
-      var _ =
-          pd.send(
-              "POST", "/operators", operator.put("region_id", region).put("to_store_id", store));
+      pd.transferLeader(region, store);
       return "store " + store + " does not lead Region " + region;
     } catch (CairnException e) {
       // PD refuses while the Region has an operator, such as that of the previous call.

@@ -106,18 +106,13 @@ final class FullBackupCommand extends CliCommand {
   private Map<Long, Long> regionSizes() {
     try (var http = new JsonHttpClient(cluster.timeout(), cluster.tls())) {
       var pd = new PdHttpClient(cluster.pd(), http);
-      if (pd.get("/regions/count").path("count").asLong() > SIZED_REGIONS_MAX) {
+      if (pd.regionCount() > SIZED_REGIONS_MAX) {
         return Map.of();
       }
       var sizes = new HashMap<Long, Long>();
-      pd.get("/regions")
-          .path("regions")
-          .forEach(region ->
-              sizes.put(
-                  region.path("id").asLong(),
-                  region.path("approximate_keys").asLong() == 0
-                      ? 0
-                      : region.path("approximate_size").asLong()));
+      for (var region : pd.regions("/regions")) {
+        sizes.put(region.id(), region.approximateKeys() == 0 ? 0 : region.approximateSize());
+      }
       return sizes;
     } catch (CairnException _) {
       return Map.of();

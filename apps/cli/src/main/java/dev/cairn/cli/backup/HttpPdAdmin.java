@@ -1,37 +1,23 @@
 package dev.cairn.cli.backup;
 
+import static dev.cairn.net.pdapi.KeyspaceResponse.ROUTE;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.cairn.backup.cluster.PdAdmin;
 import dev.cairn.backup.format.FullManifest.Keyspace;
 import dev.cairn.tools.io.KeyspaceCreator;
 import dev.cairn.tools.io.PdHttpClient;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /// Implements [PdAdmin] with PD's HTTP API.
 record HttpPdAdmin(PdHttpClient http) implements PdAdmin {
-  private static final String KEYSPACES = "/pd/api/v2/keyspaces";
-
   @Override
   public List<Keyspace> keyspaces() {
-    var keyspaces = new ArrayList<Keyspace>();
-    for (var entry : http.get(KEYSPACES).path("keyspaces")) {
-      var config = new HashMap<String, String>();
-      entry
-          .path("config")
-          .properties()
-          .forEach(item -> config.put(item.getKey(), item.getValue().asText()));
-      keyspaces.add(
-          new Keyspace(
-              entry.path("id").asInt(),
-              entry.path("name").asText(),
-              entry.path("state").asText(),
-              config));
-    }
-    return keyspaces;
+    return http.keyspaces().stream()
+        .map(found -> new Keyspace(found.id(), found.name(), found.state(), found.config()))
+        .toList();
   }
 
   @Override
@@ -46,12 +32,12 @@ record HttpPdAdmin(PdHttpClient http) implements PdAdmin {
 
   @Override
   public void updateKeyspaceConfig(String name, Map<String, String> config) {
-    var _ = http.send("PATCH", KEYSPACES + "/" + name + "/config", withConfig(config));
+    var _ = http.send("PATCH", ROUTE + "/" + name + "/config", withConfig(config));
   }
 
   @Override
   public void setKeyspaceState(String name, String state) {
-    var _ = http.send("PUT", KEYSPACES + "/" + name + "/state", object().put("state", state));
+    var _ = http.send("PUT", ROUTE + "/" + name + "/state", object().put("state", state));
   }
 
   @Override

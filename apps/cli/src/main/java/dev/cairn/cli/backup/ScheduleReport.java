@@ -11,16 +11,18 @@ import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.net.channel.Deadline;
 import dev.cairn.net.http.JsonHttpClient;
+import dev.cairn.net.pdapi.BackupScheduleResponse;
+import dev.cairn.net.pdapi.BackupScheduleResponse.Backup;
+import dev.cairn.net.pdapi.BackupScheduleResponse.Log;
 import dev.cairn.tools.io.PdHttpClient;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /// Prints the status of the backup schedule, as PD's leader judges it.
 record ScheduleReport(ClusterFlags cluster, Console console, LogOutput output) {
-  private static final String ROUTE = "/backup-schedule";
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   /// How long a wait goes on while PD does not answer, or no store takes the run.
@@ -36,8 +38,8 @@ record ScheduleReport(ClusterFlags cluster, Console console, LogOutput output) {
             ErrorCode.REQUEST_FAILED,
             "the PD leader is of a release without backup schedules; upgrade PD first");
       }
-      var status = read(http);
-      return show(status, problems(status));
+      var response = read(http);
+      return show(response, problems(response, ""));
     }
   }
 
@@ -48,9 +50,8 @@ record ScheduleReport(ClusterFlags cluster, Console console, LogOutput output) {
       if (!waits) {
         return show(read(http), "");
       }
-      var status = awaitRun(http);
-      return show(
-          status, status.has("schedule") ? problems(status) : "the schedule has been removed");
+      var response = awaitRun(http);
+      return show(response, problems(response, "the schedule has been removed"));
     }
   }
 
@@ -61,17 +62,18 @@ record ScheduleReport(ClusterFlags cluster, Console console, LogOutput output) {
     var waitingFor = "";
     while (!idle.expired()) {
       try {
-        var status = read(http);
-        var run = status.path("running");
-        if (run.isObject()) {
+        var response = read(http);
+        var status = BackupScheduleResponse.read(response);
+        var run = status == null ? null : status.running();
+        if (run != null) {
           idle = Deadline.in(IDLE_MAX, clock);
-          var phase = "store " + run.path("store_id").asText() + ": " + run.path("phase").asText();
+          var phase = "store " + run.storeId() + ": " + run.phase();
           if (!phase.equals(shown)) {
             console.note(phase);
             shown = phase;
           }
-        } else if (!status.path("requested").asBoolean()) {
-          return status;
+        } else if (status == null || !status.requested()) {
+          return response;
         }
         waitingFor = "no store has taken the run; see the stores' logs";
       } catch (CairnException e) {
@@ -85,70 +87,62 @@ record ScheduleReport(ClusterFlags cluster, Console console, LogOutput output) {
   }
 
   private ObjectNode read(JsonHttpClient http) {
-    return (ObjectNode) new PdHttpClient(cluster.pd(), http).get(ROUTE);
+    return (ObjectNode) new PdHttpClient(cluster.pd(), http).get(BackupScheduleResponse.ROUTE);
   }
 
-  private static String problems(JsonNode status) {
-    return status
-        .path("problems")
-        .valueStream()
-        .map(JsonNode::asText)
-        .collect(Collectors.joining("; "));
+  private static String problems(JsonNode response, String withoutSchedule) {
+    var status = BackupScheduleResponse.read(response);
+    return status == null ? withoutSchedule : String.join("; ", status.problems());
   }
 
-  private int show(ObjectNode status, String problem) {
-    var lines =
-        status.has("schedule") ? lines(status) : List.of("the cluster has no backup schedule");
-    return output.show(console, status, lines, problem);
+  private int show(ObjectNode response, String problem) {
+    var status = BackupScheduleResponse.read(response);
+    var lines = status == null ? List.of("the cluster has no backup schedule") : lines(status);
+    return output.show(console, response, lines, problem);
   }
 
-  private static List<String> lines(JsonNode status) {
-    var schedule = status.path("schedule");
-    var log = status.path("log");
+  private static List<String> lines(BackupScheduleResponse status) {
+    var schedule = status.schedule();
+    var window = status.recoverable();
+    var run = status.running();
+    var failure = status.lastFailure();
     var rows = new LinkedHashMap<String, String>();
-    rows.put("state", status.path("state").asText());
-    rows.put(
-        "storage",
-        schedule.path("storage").asText() + (schedule.hasNonNull("key-file") ? ", encrypted" : ""));
+    rows.put("state", status.state());
+    rows.put("storage", schedule.storage() + (schedule.keyFile() == null ? "" : ", encrypted"));
     rows.put(
         "schedule",
-        format(schedule, "every %s, kept for %s, set by a %s", "interval", "retention", "set_by"));
-    rows.put("last backup", lastBackup(status.path("last_backup")));
-    rows.put("full backups", status.path("backups").asText());
-    rows.put("recoverable", format(status.path("recoverable"), "from %s to %s", "from", "to"));
+        "every %s, kept for %s, set by a %s"
+            .formatted(schedule.interval(), schedule.retention(), schedule.setBy()));
+    rows.put("last backup", lastBackup(status.lastBackup()));
+    rows.put("full backups", String.valueOf(status.backups()));
     rows.put(
-        "log backup",
-        log.hasNonNull("storage")
-            ? format(log, "%s, in %s", "state", "storage")
-                + (log.path("owned").asBoolean() ? "" : "; the schedule does not truncate it")
-            : "none");
-    if (status.hasNonNull("running")) {
-      rows.put(
-          "running",
-          format(status.path("running"), "%s, on store %s since %s", "phase", "store_id", "since"));
+        "recoverable", window == null ? "none" : "from " + window.from() + " to " + window.to());
+    rows.put("log backup", logBackup(status.log()));
+    if (run != null) {
+      rows.put("running", run.phase() + ", on store " + run.storeId() + " since " + run.since());
     } else {
-      rows.put("next run", status.path("next_run").asText("none"));
+      rows.put("next run", Objects.requireNonNullElse(status.nextRun(), "none"));
     }
-    rows.put("last failure", format(status.path("last_failure"), "at %s: %s", "time", "message"));
+    rows.put(
+        "last failure",
+        failure == null ? "none" : "at " + failure.time() + ": " + failure.message());
     return rows.entrySet().stream()
         .map(row -> "%-14s%s".formatted(row.getKey() + ":", row.getValue()))
         .toList();
   }
 
-  private static String lastBackup(JsonNode backup) {
-    return backup.isObject()
-        ? "%s, verified, %s old, %s"
+  private static String lastBackup(@Nullable Backup backup) {
+    return backup == null
+        ? "none"
+        : "%s, verified, %s old, %s"
             .formatted(
-                backup.path("path").asText(),
-                DurationText.of(Duration.ofSeconds(backup.path("age_seconds").asLong())),
-                BackupReport.size(backup.path("bytes").asLong()))
-        : "none";
+                backup.path(),
+                DurationText.of(Duration.ofSeconds(backup.ageSeconds())),
+                BackupReport.size(backup.bytes()));
   }
 
-  /// `pattern` with the `fields` of `object`, or "none" if that is null.
-  private static String format(JsonNode object, String pattern, String... fields) {
-    return object.isObject()
-        ? pattern.formatted(Arrays.stream(fields).map(name -> object.path(name).asText()).toArray())
-        : "none";
+  private static String logBackup(Log log) {
+    var caveat = log.owned() ? "" : "; the schedule does not truncate it";
+    return log.storage() == null ? "none" : log.state() + ", in " + log.storage() + caveat;
   }
 }

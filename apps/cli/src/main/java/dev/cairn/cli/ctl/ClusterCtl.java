@@ -1,6 +1,8 @@
 package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.cairn.net.pdapi.ClusterResponse;
+import dev.cairn.net.pdapi.PdJson;
 import dev.cairn.tools.io.TextTable;
 import picocli.CommandLine.Command;
 
@@ -24,15 +26,16 @@ final class ClusterCtl extends CtlSubcommand {
     response.set("cluster", cluster);
     response.set("status", status);
     response.set("version", version);
-    var bootstrapTime = status.path("raft_bootstrap_time").asText();
+    var identity = PdJson.read("/cluster", cluster, ClusterResponse.class);
+    var state = PdJson.read("/cluster/status", status, ClusterResponse.Status.class);
     var table =
         new TextTable("CLUSTER", "VERSION", "REPLICAS", "BEGUN", "REPLICATED")
             .row(
-                cluster.path("id").asText(),
+                identity.id(),
                 version.asText(),
-                cluster.path("max_peer_count").asText(),
-                bootstrapTime.startsWith("0001") ? "not yet: start a store" : bootstrapTime,
-                status.path("is_initialized").asBoolean() ? "yes" : "not yet");
+                identity.maxPeerCount(),
+                state.isBootstrapped() ? state.raftBootstrapTime() : "not yet: start a store",
+                state.isInitialized() ? "yes" : "not yet");
     return show(response, table);
   }
 }

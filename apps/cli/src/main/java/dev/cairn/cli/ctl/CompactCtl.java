@@ -158,9 +158,9 @@ final class CompactCtl extends CtlSubcommand {
     }
     Long chosen = store == null ? null : storeNames().id(store);
     var found = new TreeMap<Long, String>();
-    for (var entry : http().get("/stores").path("stores")) {
-      long id = entry.path("store").path("id").asLong();
-      String address = entry.path("store").path("address").asText();
+    for (var entry : http().stores()) {
+      long id = entry.store().id();
+      String address = entry.store().address();
       if ((chosen == null || chosen == id) && (host.isEmpty() || host.equals(address))) {
         found.put(id, address);
       }

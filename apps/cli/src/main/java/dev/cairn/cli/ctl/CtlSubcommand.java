@@ -5,6 +5,8 @@ import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
+import java.util.List;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 
@@ -34,6 +36,16 @@ abstract class CtlSubcommand extends CliCommand {
       say(PdHttpClient.pretty(response));
     } else {
       table.lines().forEach(this::say);
+    }
+    return Exit.OK;
+  }
+
+  /// Prints the lines that `format` makes of PD's response, or the whole response with `--json`.
+  final <T> int show(String path, Class<T> type, Function<T, List<String>> format) {
+    if (flags.json()) {
+      say(PdHttpClient.pretty(http().get(path)));
+    } else {
+      format.apply(http().get(path, type)).forEach(this::say);
     }
     return Exit.OK;
   }

@@ -1,13 +1,13 @@
 package dev.cairn.cli.ctl;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.net.json.Json;
+import dev.cairn.net.pdapi.MembersResponse;
+import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
 import java.net.URI;
 import java.util.function.Supplier;
@@ -31,11 +31,11 @@ final class EncryptionCtl extends CtlSubcommand {
 
   @Override
   public Integer call() {
-    for (var member : http().get("/members").path("members")) {
-      add("PD " + member.path("name").asText(), () -> statusOf(member));
+    for (var member : http().members().members()) {
+      add("PD " + member.name(), () -> statusOf(member));
     }
     for (var store : flags().stores(null)) {
-      add(store.describe(), () -> statusOf(store));
+      add(store.describe(), () -> PdHttpClient.parse(store.get(PATH)));
     }
     show(reports, table);
     long unknown = reports.valueStream().filter(report -> report.has("error")).count();
@@ -47,24 +47,16 @@ final class EncryptionCtl extends CtlSubcommand {
     return Exit.OK;
   }
 
-  private JsonNode statusOf(JsonNode member) {
-    var address = URI.create(member.path("client_urls").path(0).asText()).getAuthority();
+  private JsonNode statusOf(MembersResponse.Member member) {
+    var address = URI.create(member.clientUrl()).getAuthority();
     if (address == null) {
       throw new CairnException(ErrorCode.REQUEST_FAILED, "it has never started");
     }
     var status = flags().http(address).get(PATH);
-    if (!status.path("member").equals(member.path("name"))) {
+    if (!member.name().equals(status.path("member").textValue())) {
       throw new CairnException(ErrorCode.REQUEST_FAILED, "its release has no encryption at rest");
     }
     return status;
-  }
-
-  private static JsonNode statusOf(StoreStatusClient store) {
-    try {
-      return Json.MAPPER.readTree(store.get(PATH));
-    } catch (JsonProcessingException e) {
-      throw new CairnException(ErrorCode.REQUEST_FAILED, "its response is not JSON", e);
-    }
   }
 
   private void add(String server, Supplier<JsonNode> request) {

@@ -1,12 +1,12 @@
 package dev.cairn.cli.ctl;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.internal.WriteFence;
 import dev.cairn.client.internal.WriteFenceException;
 import dev.cairn.client.internal.WriteFences;
+import dev.cairn.net.pdapi.KeyspaceResponse;
 import dev.cairn.tools.io.TextTable;
 import java.time.Instant;
 import java.util.HashMap;
@@ -58,9 +58,7 @@ final class FenceCtl extends CtlSubcommand {
 
   private Map<Integer, String> keyspaceNames() {
     var names = new HashMap<Integer, String>();
-    for (JsonNode keyspace : http().get("/pd/api/v2/keyspaces").path("keyspaces")) {
-      names.put(keyspace.path("id").asInt(), keyspace.path("name").asText());
-    }
+    http().keyspaces().forEach(keyspace -> names.put(keyspace.id(), keyspace.name()));
     return names;
   }
 
@@ -96,13 +94,11 @@ final class FenceCtl extends CtlSubcommand {
     @Override
     public Integer call() {
       try (var cluster = flags().cluster().connect(1)) {
+        var path = KeyspaceResponse.ROUTE + "/" + MemberCtl.urlEncode(keyspace);
         int id =
             keyspace.isEmpty()
                 ? WriteFence.WHOLE_CLUSTER
-                : http()
-                    .get("/pd/api/v2/keyspaces/" + MemberCtl.urlEncode(keyspace))
-                    .path("id")
-                    .asInt();
+                : http().get(path, KeyspaceResponse.class).id();
         var fences = new WriteFences(cluster);
         var found = fences.find(id);
         // For an absent fence, PD checks the caller's role and that it is still absent.

@@ -1,8 +1,12 @@
 package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.cairn.net.pdapi.FormatLevelResponse;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -14,27 +18,25 @@ import picocli.CommandLine.Parameters;
 final class FormatLevelCtl extends CtlSubcommand {
   @Override
   public Integer call() {
-    var response = http().get("/format-level");
-    if (!flags().json()) {
-      say(
-          "Format level: active %s, required %s, hold %s"
-              .formatted(
-                  response.path("active").asText(),
-                  response.path("required").asText(),
-                  response.path("hold").asText("none")));
-    }
+    return show("/format-level", FormatLevelResponse.class, this::lines);
+  }
+
+  private List<String> lines(FormatLevelResponse levels) {
     var table = new TextTable("KIND", "ID", "NAME", "SUPPORTED", "MARKED", "STORE-NAME");
-    for (var member : response.path("members")) {
-      boolean isStore = member.path("kind").asText().equalsIgnoreCase("store");
+    for (var member : levels.members()) {
       table.row(
-          member.path("kind").asText(),
-          member.path("id").asText(),
-          member.path("name").asText(),
-          member.path("supported").asText("unknown"),
-          member.path("marked").asText("unknown"),
-          isStore ? storeNames().name(member.path("id").asLong()) : "");
+          member.kind(),
+          member.id(),
+          member.name(),
+          Objects.toString(member.supported(), "unknown"),
+          Objects.toString(member.marked(), "unknown"),
+          member.kind().equalsIgnoreCase("store") ? storeNames().name(member.id()) : "");
     }
-    return show(response, table.dropLastColumnIfEmpty());
+    var summary =
+        "Format level: active %s, required %s, hold %s"
+            .formatted(levels.active(), levels.required(), Objects.toString(levels.hold(), "none"));
+    return Stream.concat(Stream.of(summary), table.dropLastColumnIfEmpty().lines().stream())
+        .toList();
   }
 
   @Command(

@@ -7,12 +7,14 @@ import dev.cairn.base.bytes.Printable;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.tso.Timestamps;
+import dev.cairn.net.pdapi.GcResponse;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -42,35 +44,38 @@ final class GcCtl extends CtlSubcommand {
 
   @Override
   public Integer call() {
-    var response = http().get(PATH);
-    var table =
-        new TextTable("SCOPE", "KEYSPACE", "OWNER", "TXN SAFE POINT", "GC SAFE POINT", "BARRIERS");
-    for (var scope : response.path("scopes")) {
-      var barriers = new StringJoiner(", ").setEmptyValue("-");
-      scope.path("barriers").forEach(entry -> barriers.add(barrier(entry)));
-      response.path("global_barriers").forEach(entry -> barriers.add(barrier(entry) + " (global)"));
-      table.row(
-          scope.path("scope").asText(),
-          scope.path("keyspace").asText("-"),
-          scope.path("owner").asText(),
-          time(scope.path("txn_safe_point")),
-          time(scope.path("gc_safe_point")),
-          barriers);
-    }
-    return show(response, table);
+    return show(PATH, GcResponse.class, GcCtl::lines);
   }
 
-  private static String barrier(JsonNode barrier) {
-    return printable(barrier.path("id").asText()) + " at " + time(barrier.path("timestamp"));
+  private static List<String> lines(GcResponse state) {
+    var table =
+        new TextTable("SCOPE", "KEYSPACE", "OWNER", "TXN SAFE POINT", "GC SAFE POINT", "BARRIERS");
+    for (var scope : state.scopes()) {
+      var barriers = new StringJoiner(", ").setEmptyValue("-");
+      scope.barriers().forEach(entry -> barriers.add(barrier(entry)));
+      state.globalBarriers().forEach(entry -> barriers.add(barrier(entry) + " (global)"));
+      table.row(
+          scope.scope(),
+          scope.keyspace().isEmpty() ? "-" : scope.keyspace(),
+          scope.owner(),
+          time(scope.txnSafePoint().longValue()),
+          time(scope.gcSafePoint().longValue()),
+          barriers);
+    }
+    return table.lines();
+  }
+
+  private static String barrier(GcResponse.Barrier barrier) {
+    return printable(barrier.id()) + " at " + time(barrier.timestamp().longValue());
   }
 
   private static String printable(String id) {
     return Printable.of(id.getBytes(UTF_8));
   }
 
-  private static String time(JsonNode timestamp) {
-    var instant = Timestamps.toInstant(timestamp.asLong());
-    return timestamp.asLong() == 0 ? "0" : instant.truncatedTo(ChronoUnit.SECONDS).toString();
+  private static String time(long timestamp) {
+    var instant = Timestamps.toInstant(timestamp);
+    return timestamp == 0 ? "0" : instant.truncatedTo(ChronoUnit.SECONDS).toString();
   }
 
   /// `cairn ctl gc owner`.
@@ -126,13 +131,13 @@ final class GcCtl extends CtlSubcommand {
 
     @Override
     JsonNode send(PdHttpClient pd) {
-      var stored = storedId(pd.get(PATH));
+      var stored = storedId(pd.get(PATH, GcResponse.class));
       var body = NODES.objectNode().put("id", stored);
       if (keyspace != null) {
         body.put("keyspace", keyspace);
       }
-      var scope = pd.send("POST", PATH + "/remove-barrier", body).path("scope").asText();
-      if (idsIn(pd.get(PATH), scope).contains(stored)) {
+      var scope = pd.send("POST", PATH + "/remove-barrier", body, GcResponse.Removed.class).scope();
+      if (ids(pd.get(PATH, GcResponse.class), scope::equals, keyspace == null).contains(stored)) {
         throw new CairnException(
             ErrorCode.REQUEST_FAILED,
             "the GC barrier %s was set again after its removal; stop its holder first"
@@ -142,24 +147,22 @@ final class GcCtl extends CtlSubcommand {
     }
 
     /// The table shows ids with escapes, and either form is accepted.
-    private String storedId(JsonNode state) {
-      var ids = state.findValuesAsText("id");
+    private String storedId(GcResponse state) {
+      var ids = ids(state, _ -> true, /* withGlobal= */ true);
       return ids.contains(id)
           ? id
           : ids.stream().filter(other -> printable(other).equals(id)).findFirst().orElse(id);
     }
 
-    private List<String> idsIn(JsonNode state, String scope) {
-      var ids = new ArrayList<String>();
-      for (var entry : state.path("scopes")) {
-        if (entry.path("scope").asText().equals(scope)) {
-          ids.addAll(entry.path("barriers").findValuesAsText("id"));
-        }
-      }
-      if (keyspace == null) {
-        ids.addAll(state.path("global_barriers").findValuesAsText("id"));
-      }
-      return ids;
+    private static List<String> ids(
+        GcResponse state, Predicate<String> scopes, boolean withGlobal) {
+      var scoped =
+          state.scopes().stream()
+              .filter(entry -> scopes.test(entry.scope()))
+              .flatMap(entry -> entry.barriers().stream());
+      return Stream.concat(scoped, withGlobal ? state.globalBarriers().stream() : Stream.empty())
+          .map(GcResponse.Barrier::id)
+          .toList();
     }
   }
 }

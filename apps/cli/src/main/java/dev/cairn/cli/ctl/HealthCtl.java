@@ -1,8 +1,9 @@
 package dev.cairn.cli.ctl;
 
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.net.pdapi.MembersResponse;
+import dev.cairn.net.pdapi.PdJson;
 import dev.cairn.tools.io.TextTable;
-import java.util.ArrayList;
 import picocli.CommandLine.Command;
 
 /// `cairn ctl health`.
@@ -20,16 +21,13 @@ final class HealthCtl extends CtlSubcommand {
     var response = http().get("/health");
     var table = new TextTable("NAME", "ID", "CLIENT URLS", "HEALTH");
     boolean allHealthy = true;
-    for (var member : response) {
-      boolean healthy = member.path("health").asBoolean();
-      allHealthy &= healthy;
-      var urls = new ArrayList<String>();
-      member.path("client_urls").forEach(url -> urls.add(url.asText()));
+    for (var member : PdJson.read("/health", response, MembersResponse.Health[].class)) {
+      allHealthy &= member.health();
       table.row(
-          member.path("name").asText(),
-          member.path("member_id").asText(),
-          urls.isEmpty() ? "-" : String.join(",", urls),
-          healthy ? "answers" : "does not answer");
+          member.name(),
+          member.memberId(),
+          member.clientUrls().isEmpty() ? "-" : String.join(",", member.clientUrls()),
+          member.health() ? "answers" : "does not answer");
     }
     show(response, table);
     return allHealthy ? Exit.OK : Exit.FAILED;

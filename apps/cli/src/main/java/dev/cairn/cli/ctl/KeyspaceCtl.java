@@ -1,10 +1,14 @@
 package dev.cairn.cli.ctl;
 
+import static dev.cairn.net.pdapi.KeyspaceResponse.ROUTE;
+
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.cairn.net.pdapi.KeyspaceResponse;
 import dev.cairn.tools.io.KeyspaceCreator;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -32,20 +36,18 @@ import picocli.CommandLine.Parameters;
     },
     subcommands = {KeyspaceCtl.Create.class, KeyspaceCtl.Set.class})
 final class KeyspaceCtl extends CtlSubcommand {
-  private static final String PATH = "/pd/api/v2/keyspaces";
-
   @Override
   public Integer call() {
-    var response = http().get(PATH);
+    return show(ROUTE, KeyspaceResponse.Page.class, KeyspaceCtl::lines);
+  }
+
+  private static List<String> lines(KeyspaceResponse.Page page) {
     var table = new TextTable("ID", "NAME", "STATE", "SINCE");
-    for (var entry : response.path("keyspaces")) {
+    for (var entry : page.keyspaces()) {
       table.row(
-          entry.path("id").asText(),
-          entry.path("name").asText(),
-          entry.path("state").asText().toLowerCase(Locale.ROOT),
-          Instant.ofEpochSecond(entry.path("state_changed_at").asLong()));
+          entry.id(), entry.name(), state(entry), Instant.ofEpochSecond(entry.stateChangedAt()));
     }
-    return show(response, table);
+    return table.lines();
   }
 
   /// `cairn ctl keyspace create`.
@@ -68,7 +70,8 @@ final class KeyspaceCtl extends CtlSubcommand {
       if (id != null) {
         return describe(new KeyspaceCreator(pd).create(id, name, Map.of()));
       }
-      return describe(pd.send("POST", PATH, NODES.objectNode().put("name", name)));
+      var body = NODES.objectNode().put("name", name);
+      return describe(pd.send("POST", ROUTE, body, KeyspaceResponse.class));
     }
   }
 
@@ -94,16 +97,17 @@ final class KeyspaceCtl extends CtlSubcommand {
     @Override
     JsonNode send(PdHttpClient pd) {
       var body = NODES.objectNode().put("state", state);
-      return describe(pd.send("PUT", PATH + "/" + MemberCtl.urlEncode(name) + "/state", body));
+      var path = ROUTE + "/" + MemberCtl.urlEncode(name) + "/state";
+      return describe(pd.send("PUT", path, body, KeyspaceResponse.class));
     }
   }
 
-  private static JsonNode describe(JsonNode keyspace) {
+  private static JsonNode describe(KeyspaceResponse keyspace) {
     return PdChangeCommand.NODES.textNode(
-        "keyspace %s, id %s, is %s"
-            .formatted(
-                keyspace.path("name").asText(),
-                keyspace.path("id").asText(),
-                keyspace.path("state").asText().toLowerCase(Locale.ROOT)));
+        "keyspace %s, id %s, is %s".formatted(keyspace.name(), keyspace.id(), state(keyspace)));
+  }
+
+  private static String state(KeyspaceResponse keyspace) {
+    return keyspace.state().toLowerCase(Locale.ROOT);
   }
 }

@@ -37,10 +37,10 @@ final class LogCtl extends CtlSubcommand {
     int exit = Exit.OK;
     var response = JsonNodeFactory.instance.objectNode();
     var table = new TextTable("PD", "LEVEL");
-    for (var member : http().get("/members").path("members")) {
-      var url = URI.create(member.path("client_urls").path(0).asText());
+    for (var member : http().members().members()) {
+      var url = URI.create(member.clientUrl());
       var pd = flags().http(url.getAuthority());
-      var name = member.path("name").asText();
+      var name = member.name();
       try {
         if (level != null) {
           pd.send("POST", PATH, TextNode.valueOf(level));

@@ -1,19 +1,20 @@
 package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.net.pdapi.MembersResponse;
+import dev.cairn.net.pdapi.MembersResponse.Health;
+import dev.cairn.net.pdapi.MembersResponse.Member;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -43,56 +44,45 @@ import picocli.CommandLine.Parameters;
 final class MemberCtl extends CtlSubcommand {
   @Override
   public Integer call() {
-    var http = http();
-    var response = http.get("/members");
-    var healthy = new HashMap<String, Boolean>();
-    for (var entry : http.get("/health")) {
-      healthy.put(entry.path("member_id").asText(), entry.path("health").asBoolean());
-    }
-    var leader = response.path("leader").path("member_id").asText();
+    return show("/members", MembersResponse.class, this::lines);
+  }
+
+  private List<String> lines(MembersResponse response) {
+    var healthy =
+        Stream.of(http().get("/health", Health[].class))
+            .filter(Health::health)
+            .map(Health::memberId)
+            .toList();
     var table =
         new TextTable(
             "NAME", "ID", "CLIENT URLS", "PEER URLS", "ROLE", "HEALTH", "PRIORITY", "LABELS");
-    for (var member : response.path("members")) {
-      var id = member.path("member_id").asText();
-      boolean isHealthy = healthy.getOrDefault(id, false);
-      addRow(table, member, id.equals(leader) ? "leader" : "follower", isHealthy ? "ok" : "silent");
+    for (var member : response.members()) {
+      var role = member.memberId().equals(response.leader().memberId()) ? "leader" : "follower";
+      addRow(table, member, role, healthy.contains(member.memberId()) ? "ok" : "silent");
     }
-    for (var learner : response.path("learners")) {
+    for (var learner : response.learners()) {
       addRow(table, learner, "learner", "joining");
     }
-    return show(response, table.dropLastColumnIfEmpty());
+    return table.dropLastColumnIfEmpty().lines();
   }
 
-  private static void addRow(TextTable table, JsonNode member, String role, String health) {
+  private static void addRow(TextTable table, Member member, String role, String health) {
+    var labels = member.labels() == null ? Map.<String, String>of() : member.labels();
     table.row(
-        member.path("name").asText(),
-        member.path("member_id").asText(),
-        urls(member.path("client_urls")),
-        urls(member.path("peer_urls")),
+        member.name(),
+        member.memberId(),
+        String.join(",", member.clientUrls()),
+        String.join(",", member.peerUrls()),
         role,
         health,
-        member.path("leader_priority").asText("0"),
-        member
-            .path("labels")
-            .propertyStream()
-            .map(label -> label.getKey() + "=" + label.getValue().asText())
+        member.leaderPriority(),
+        labels.entrySet().stream()
+            .map(label -> label.getKey() + "=" + label.getValue())
             .collect(Collectors.joining(",")));
-  }
-
-  private static String urls(JsonNode list) {
-    var urls = new ArrayList<String>();
-    list.forEach(url -> urls.add(url.asText()));
-    return String.join(",", urls);
   }
 
   static String urlEncode(String name) {
     return URLEncoder.encode(name, StandardCharsets.UTF_8).replace("+", "%20");
-  }
-
-  private static int printResponse(Console console, CtlFlags flags, JsonNode response) {
-    console.say(flags.json() ? PdHttpClient.pretty(response) : response.asText());
-    return Exit.OK;
   }
 
   /// `cairn ctl member delete`.
@@ -112,7 +102,7 @@ final class MemberCtl extends CtlSubcommand {
         "  cairn ctl member delete name pd2",
         "  cairn ctl member delete id 1319539429105371180"
       })
-  static final class Delete extends CtlSubcommand {
+  static final class Delete extends PdChangeCommand {
     @Parameters(
         index = "0",
         paramLabel = "name|id",
@@ -123,13 +113,12 @@ final class MemberCtl extends CtlSubcommand {
     private String member = "";
 
     @Override
-    public Integer call() {
+    JsonNode send(PdHttpClient pd) {
       if (!kind.equals("name") && !kind.equals("id")) {
         throw usageError(
             "select the member by name or id: delete name " + kind + ", or delete id " + member);
       }
-      var path = "/members/" + kind + "/" + urlEncode(member);
-      return printResponse(console(), flags(), http().send("DELETE", path, null));
+      return pd.send("DELETE", "/members/" + kind + "/" + urlEncode(member), null);
     }
   }
 
@@ -197,9 +186,7 @@ final class MemberCtl extends CtlSubcommand {
     public Integer call() {
       var http = http();
       if (action.equals("show") && transferee == null) {
-        var leader = http.get("/leader");
-        say(flags().json() ? PdHttpClient.pretty(leader) : leader.path("name").asText());
-        return Exit.OK;
+        return show("/leader", Member.class, leader -> List.of(leader.name()));
       }
       if (action.equals("resign") && transferee == null) {
         var before = leaderName(http);
@@ -224,11 +211,12 @@ final class MemberCtl extends CtlSubcommand {
             note(name + " is the PD leader");
             return "";
           });
-      return printResponse(console(), flags(), response);
+      say(flags().json() ? PdHttpClient.pretty(response) : response.asText());
+      return Exit.OK;
     }
 
     private static String leaderName(PdHttpClient http) {
-      return http.get("/leader").path("name").asText();
+      return http.get("/leader", Member.class).name();
     }
   }
 
@@ -243,7 +231,7 @@ final class MemberCtl extends CtlSubcommand {
         ""
       },
       footer = {"", "Example:", "  cairn ctl member leader_priority pd2 5"})
-  static final class Priority extends CtlSubcommand {
+  static final class Priority extends PdChangeCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Member name.")
     private String name = "";
 
@@ -254,10 +242,9 @@ final class MemberCtl extends CtlSubcommand {
     private int priority;
 
     @Override
-    public Integer call() {
-      var body = JsonNodeFactory.instance.objectNode().put("leader-priority", priority);
-      var path = "/members/name/" + urlEncode(name);
-      return printResponse(console(), flags(), http().send("POST", path, body));
+    JsonNode send(PdHttpClient pd) {
+      var body = NODES.objectNode().put("leader-priority", priority);
+      return pd.send("POST", "/members/name/" + urlEncode(name), body);
     }
   }
 }

@@ -2,6 +2,7 @@ package dev.cairn.cli.ctl;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.cli.terminal.CommandGroup;
+import dev.cairn.net.pdapi.OperatorResponse;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
 import java.util.ArrayList;
@@ -56,16 +57,15 @@ final class OperatorCtl extends CommandGroup {
   static final class ListAll extends CtlSubcommand {
     @Override
     public Integer call() {
-      var response = http().get(PATH + "?object");
+      return show(PATH + "?object", OperatorResponse[].class, ListAll::lines);
+    }
+
+    private static List<String> lines(OperatorResponse[] operators) {
       var table = new TextTable("REGION", "OPERATOR", "KIND", "STEPS");
-      for (var entry : response) {
-        table.row(
-            entry.path("region_id").asText(),
-            entry.path("desc").asText(),
-            entry.path("kind_name").asText(),
-            entry.path("brief").asText());
+      for (var entry : operators) {
+        table.row(entry.regionId(), entry.desc(), entry.kindName(), entry.brief());
       }
-      return show(response, table);
+      return table.lines();
     }
   }
 

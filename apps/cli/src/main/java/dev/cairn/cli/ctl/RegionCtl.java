@@ -1,10 +1,10 @@
 package dev.cairn.cli.ctl;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.RegionBounds;
 import dev.cairn.cli.raw.KeyText;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.net.pdapi.PdJson;
+import dev.cairn.net.pdapi.RegionResponse;
 import dev.cairn.tools.check.RegionCheck;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
@@ -13,7 +13,6 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -102,33 +101,33 @@ final class RegionCtl extends CtlSubcommand {
   }
 
   private int show() {
-    var listed = http().get(path());
-    var response = filter == null ? listed : filter.filter(listed);
+    var path = path();
+    if (key != null || id != null) {
+      return show(path, RegionResponse.class, region -> table(List.of(region), false).lines());
+    }
+    var response = filter == null ? http().get(path) : filter.filter(http().get(path));
+    var regions = PdJson.read(path, response, RegionResponse.Listing.class).regions();
+    return show(response, table(regions, filter == null || !filter.isUndecodable()));
+  }
+
+  private TextTable table(List<RegionResponse> regions, boolean isListed) {
     var table =
         new TextTable(
             "ID", "START", "END", "EPOCH", "LEADER", "PEERS", "KEYS", "MIB", "STORE-NAMES");
-    for (var region : response.has("regions") ? response.path("regions") : List.of(response)) {
-      var epoch = region.path("epoch");
-      var bounds =
-          bounds(region, response.has("regions") && (filter == null || !filter.isUndecodable()));
+    for (var region : regions) {
+      var bounds = bounds(region, isListed);
       table.row(
-          region.path("id").asText(),
+          region.id(),
           bounds.getFirst(),
           bounds.getLast(),
-          "v%s c%s".formatted(epoch.path("version").asText(), epoch.path("conf_ver").asText()),
-          region.path("leader").has("store_id")
-              ? "store " + region.path("leader").path("store_id").asText()
-              : "-",
+          "v%s c%s".formatted(region.epoch().version(), region.epoch().confVer()),
+          region.leader().storeId() == 0 ? "-" : "store " + region.leader().storeId(),
           peers(region),
-          region.path("approximate_keys").asText("0"),
-          region.path("approximate_size").asText("0"),
-          storeNames().pairs(storeIds(region)));
+          region.approximateKeys(),
+          region.approximateSize(),
+          storeNames().pairs(region.storeIds()));
     }
-    return show(response, table.dropLastColumnIfEmpty());
-  }
-
-  private static List<Long> storeIds(JsonNode region) {
-    return region.path("peers").valueStream().map(peer -> peer.path("store_id").asLong()).toList();
+    return table.dropLastColumnIfEmpty();
   }
 
   private String path() {
@@ -142,11 +141,8 @@ final class RegionCtl extends CtlSubcommand {
     return id == null ? "/regions" : "/region/id/" + id;
   }
 
-  private static List<String> bounds(JsonNode region, boolean isListed) {
-    var stored =
-        Stream.of("start_key", "end_key")
-            .map(field -> Key.of(HexFormat.of().parseHex(region.path(field).asText())))
-            .toList();
+  private static List<String> bounds(RegionResponse region, boolean isListed) {
+    var stored = UndecodableRegions.bounds(region);
     boolean decodes = isListed && RegionBounds.decodeInOrder(stored);
     return stored.stream()
         .map(bound -> (decodes ? RegionBounds.decoded(bound) : bound).bytes())
@@ -164,25 +160,21 @@ final class RegionCtl extends CtlSubcommand {
             + text.format(Arrays.copyOfRange(key, key.length - TAIL_BYTES, key.length));
   }
 
-  private static String peers(JsonNode region) {
-    var down = new HashMap<String, String>();
-    for (var entry : region.path("down_peers")) {
-      down.put(
-          entry.path("peer").path("store_id").asText(),
-          " (down " + entry.path("down_seconds").asText() + " s)");
+  private static String peers(RegionResponse region) {
+    var down = new HashMap<Long, String>();
+    for (var entry : region.downPeers()) {
+      down.put(entry.peer().storeId(), " (down " + entry.downSeconds() + " s)");
     }
     var out = new ArrayList<String>();
-    for (var peer : region.path("peers")) {
-      var role = peer.path("role_name").asText("Voter");
-      var store = peer.path("store_id").asText();
-      out.add(
-          store + (role.equals("Voter") ? "" : " (" + role + ")") + down.getOrDefault(store, ""));
+    for (var peer : region.peers()) {
+      var role = peer.roleName().equals("Voter") ? "" : " (" + peer.roleName() + ")";
+      out.add(peer.storeId() + role + down.getOrDefault(peer.storeId(), ""));
     }
     return "stores " + String.join(", ", out);
   }
 
   private int check() {
-    var regionId = key == null ? id : (Long) http().get(path()).path("id").asLong();
+    var regionId = key == null ? id : (Long) http().get(path(), RegionResponse.class).id();
     try (var cluster = flags().cluster().connect(1)) {
       var checker = new RegionCheck(cluster, this::note, flags().cluster().timeout(), regionId);
       var result = repair ? checker.runAndRepair() : checker.run(!noData);

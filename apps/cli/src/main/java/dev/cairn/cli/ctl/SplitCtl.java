@@ -164,7 +164,7 @@ final class SplitCtl extends CtlSubcommand {
     if (!keys.isEmpty() || hasRange || isEncoding()) {
       throw usageError("--repair takes no keys, --parts, --from, --to, --txn or --keyspace");
     }
-    return UndecodableRegions.guards(http().get("/regions"));
+    return UndecodableRegions.guards(http().regions("/regions"));
   }
 
   private boolean isEncoding() {

@@ -1,13 +1,21 @@
 package dev.cairn.cli.ctl;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies.LowerCamelCaseStrategy;
+import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import dev.cairn.base.config.DurationText;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.net.pdapi.PdJson;
+import dev.cairn.net.pdapi.PdJson.MayBeNull;
+import dev.cairn.net.pdapi.PdJson.OmitEmpty;
+import dev.cairn.net.pdapi.PdJson.OmitNull;
 import dev.cairn.pd.tolerance.Failure;
+import dev.cairn.pd.tolerance.FaultTolerance;
 import dev.cairn.tools.io.TextTable;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 
 /// `cairn status`.
@@ -21,72 +29,88 @@ import picocli.CommandLine.Command;
     })
 public final class StatusCommand extends CtlSubcommand {
   private static final String EARLIER_RELEASE = "the PD leader runs an earlier release";
+  private static final String ROUTE = "/dashboard/api/overview";
+
+  /// The part of the dashboard's overview that is shown. The last three came with release 0.4.
+  @JsonNaming(LowerCamelCaseStrategy.class)
+  private record Overview(
+      String verdict,
+      List<Reason> reasons,
+      Nodes stores,
+      Nodes pds,
+      Regions regions,
+      @OmitEmpty List<Fence> writeFences,
+      @OmitNull @Nullable FaultTolerance faultTolerance,
+      @OmitNull @Nullable Schedule backupSchedule) {}
+
+  private record Reason(String severity, String text) {}
+
+  private record Nodes(long total, long healthy) {}
+
+  private record Regions(long total) {}
+
+  private record Fence(@MayBeNull @Nullable Integer keyspace, String reason) {}
+
+  private record Schedule(
+      String state, @JsonProperty("lastBackup") @MayBeNull @Nullable Backup lastBackup) {}
+
+  private record Backup(@JsonProperty("ageMillis") long ageMillis) {}
 
   @Override
   public Integer call() {
-    var overview = http().get("/dashboard/api/overview");
-    var verdict = overview.path("verdict").asText();
+    var response = http().get(ROUTE);
+    var overview = PdJson.read(ROUTE, response, Overview.class);
     var table =
-        new TextTable("cluster", verdict)
-            .row("PD members", healthy(overview.path("pds")))
-            .row("stores", healthy(overview.path("stores")))
-            .row("Regions", overview.at("/regions/total").asText())
-            .row("last backup", lastBackup(overview.path("backupSchedule")));
-    overview.path("writeFences").forEach(fence -> table.row("write fence", describe(fence)));
-    overview
-        .path("reasons")
-        .forEach(
-            reason -> table.row(reason.path("severity").asText(), reason.path("text").asText()));
-    show(overview, table);
+        new TextTable("cluster", overview.verdict)
+            .row("PD members", healthy(overview.pds))
+            .row("stores", healthy(overview.stores))
+            .row("Regions", overview.regions.total)
+            .row("last backup", lastBackup(overview.backupSchedule));
+    overview.writeFences.forEach(fence -> table.row("write fence", describe(fence)));
+    overview.reasons.forEach(reason -> table.row(reason.severity, reason.text));
+    show(response, table);
     if (!flags().json()) {
       say("");
-      faultTolerance(overview.path("faultTolerance")).forEach(this::say);
+      faultTolerance(overview.faultTolerance).forEach(this::say);
     }
-    return verdict.equals("healthy") ? Exit.OK : Exit.FAILED;
+    return overview.verdict.equals("healthy") ? Exit.OK : Exit.FAILED;
   }
 
-  private static String lastBackup(JsonNode schedule) {
-    if (!schedule.isObject()) {
+  private static String lastBackup(@Nullable Schedule schedule) {
+    if (schedule == null) {
       return "unknown: " + EARLIER_RELEASE;
     }
-    if (schedule.path("state").asText().equals("none")) {
+    if (schedule.state.equals("none")) {
       return "none scheduled; see 'cairn backup schedule'";
     }
-    if (!schedule.hasNonNull("lastBackup")) {
+    if (schedule.lastBackup == null) {
       return "none verified";
     }
-    var age = Duration.ofMillis(schedule.at("/lastBackup/ageMillis").asLong());
+    var age = Duration.ofMillis(schedule.lastBackup.ageMillis);
     return DurationText.of(age.truncatedTo(ChronoUnit.SECONDS)) + " old, verified";
   }
 
-  private static List<String> faultTolerance(JsonNode tolerance) {
-    if (!tolerance.isObject()) {
+  private static List<String> faultTolerance(@Nullable FaultTolerance tolerance) {
+    if (tolerance == null) {
       return List.of("Cannot tell which losses the cluster survives: " + EARLIER_RELEASE + ".");
     }
     var table = new TextTable("LOSS OF", "SURVIVED", "WHY");
     for (var failure : Failure.values()) {
-      var answer = tolerance.path(failure.label());
-      table.row(
-          "one " + failure.noun(),
-          answer.path("survives").asText(),
-          answer.path("reason").asText());
-      var remedy = answer.path("remedy").asText();
-      if (!remedy.isEmpty()) {
-        table.row("", "", remedy);
+      var answer = tolerance.answer(failure);
+      table.row("one " + failure.noun(), answer.survives().label(), answer.reason());
+      if (!answer.remedy().isEmpty()) {
+        table.row("", "", answer.remedy());
       }
     }
     return table.dropLastColumnIfEmpty().lines();
   }
 
-  private static String describe(JsonNode fence) {
-    var keyspace = fence.path("keyspace");
-    return "%s refuses writes (%s)"
-        .formatted(
-            keyspace.isInt() ? "keyspace " + keyspace : "the cluster",
-            fence.path("reason").asText());
+  private static String describe(Fence fence) {
+    var scope = fence.keyspace == null ? "the cluster" : "keyspace " + fence.keyspace;
+    return scope + " refuses writes (" + fence.reason + ")";
   }
 
-  private static String healthy(JsonNode nodes) {
-    return nodes.path("healthy") + " of " + nodes.path("total") + " healthy";
+  private static String healthy(Nodes nodes) {
+    return nodes.healthy + " of " + nodes.total + " healthy";
   }
 }

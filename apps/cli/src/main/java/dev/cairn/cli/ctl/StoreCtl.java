@@ -1,7 +1,6 @@
 package dev.cairn.cli.ctl;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.cairn.pd.cluster.StoreMeta;
+import dev.cairn.net.pdapi.StoreResponse;
 import dev.cairn.tools.io.TextTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,48 +58,36 @@ final class StoreCtl extends CtlSubcommand {
 
   @Override
   public Integer call() {
-    var response = http().get(path());
-    int code = show(response, table(response));
-    if (!flags().json()) {
-      for (var entry : response.has("stores") ? response.path("stores") : List.of(response)) {
-        for (var problem : problems(entry.path("status"))) {
-          say(describe(entry.path("store")) + ": " + problem);
-        }
+    if (selected != null) {
+      var path = "/store/" + storeNames().id(selected);
+      return show(path, StoreResponse.class, store -> lines(List.of(store)));
+    }
+    var path =
+        states.isEmpty() ? "/stores" : "/stores/check?state=" + String.join("&state=", states);
+    return show(path, StoreResponse.Listing.class, listing -> lines(listing.stores()));
+  }
+
+  private static List<String> lines(List<StoreResponse> stores) {
+    var lines = new ArrayList<>(table(stores).lines());
+    for (var entry : stores) {
+      for (var problem : problems(entry.status())) {
+        lines.add(StoreNames.describe(entry.store()) + ": " + problem);
       }
     }
-    return code;
+    return lines;
   }
 
-  private static String describe(JsonNode store) {
-    return "store " + StoreMeta.title(store.path("id").asLong(), StoreNames.nameIn(store));
-  }
-
-  private static List<String> problems(JsonNode status) {
-    var problems = new ArrayList<String>();
-    status.path("health_reasons").forEach(reason -> problems.add(reason.asText()));
-    if (status.has("leaders_delayed")) {
-      problems.add(status.path("leaders_delayed").asText());
+  private static List<String> problems(StoreResponse.Status status) {
+    var problems = new ArrayList<>(status.healthReasons());
+    problems.addAll(List.of(status.leadersDelayed(), status.formatMismatch(), status.repair()));
+    if (!status.removalBlocked().isEmpty()) {
+      problems.add("its removal cannot finish: " + status.removalBlocked());
     }
-    if (status.has("format_mismatch")) {
-      problems.add(status.path("format_mismatch").asText());
-    }
-    if (status.has("repair")) {
-      problems.add(status.path("repair").asText());
-    }
-    if (status.has("removal_blocked")) {
-      problems.add("its removal cannot finish: " + status.path("removal_blocked").asText());
-    }
+    problems.removeIf(String::isEmpty);
     return problems;
   }
 
-  private String path() {
-    if (selected != null) {
-      return "/store/" + storeNames().id(selected);
-    }
-    return states.isEmpty() ? "/stores" : "/stores/check?state=" + String.join("&state=", states);
-  }
-
-  static TextTable table(JsonNode response) {
+  static TextTable table(List<StoreResponse> stores) {
     var table =
         new TextTable(
             "ID",
@@ -113,32 +100,26 @@ final class StoreCtl extends CtlSubcommand {
             "LABELS",
             "SLOW-SCORE",
             "NAME");
-    for (var entry : response.has("stores") ? response.path("stores") : List.of(response)) {
-      var store = entry.path("store");
-      var status = entry.path("status");
+    for (var entry : stores) {
+      var store = entry.store();
+      var status = entry.status();
       table.row(
-          store.path("id").asText(),
-          store.path("address").asText(),
-          store.path("state_name").asText() + health(status),
-          status.path("leader_count").asText("0"),
-          status.path("region_count").asText("0"),
-          status.path("used_size").asText("-"),
-          status.path("available").asText("-"),
-          labels(store.path("labels")),
-          status.path("slow_score").asText("-"),
+          store.id(),
+          store.address(),
+          store.stateName() + (status.health().isEmpty() ? "" : " (" + status.health() + ")"),
+          status.leaderCount(),
+          status.regionCount(),
+          status.usedSize(),
+          status.available(),
+          labels(store),
+          status.slowScore() == 0 ? "-" : status.slowScore(),
           StoreNames.nameIn(store));
     }
     return table.dropLastColumnIfEmpty();
   }
 
-  private static String health(JsonNode status) {
-    return status.has("health") ? " (" + status.path("health").asText() + ")" : "";
-  }
-
-  private static String labels(JsonNode labels) {
-    var out = new ArrayList<String>();
-    labels.forEach(
-        label -> out.add(label.path("key").asText() + "=" + label.path("value").asText()));
-    return out.isEmpty() ? "-" : String.join(",", out);
+  private static String labels(StoreResponse.Meta store) {
+    var labels = store.labels().stream().map(label -> label.key() + "=" + label.value()).toList();
+    return labels.isEmpty() ? "-" : String.join(",", labels);
   }
 }

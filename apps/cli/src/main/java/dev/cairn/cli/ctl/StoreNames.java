@@ -1,8 +1,9 @@
 package dev.cairn.cli.ctl;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.net.pdapi.StoreResponse.Label;
+import dev.cairn.net.pdapi.StoreResponse.Meta;
 import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.tools.io.PdHttpClient;
 import java.util.List;
@@ -16,17 +17,9 @@ import picocli.CommandLine.ParameterException;
 /// Translates between store IDs and names. A store's name is its label `name`. PD is asked once,
 /// when a name is first needed. Not thread-safe.
 final class StoreNames {
-  private static final String INCLUDING_TOMBSTONES = "/stores?state=0&state=1&state=2";
-
   private final PdHttpClient pd;
   private final CommandLine command;
-  private @Nullable Map<Long, Store> stores;
-
-  private record Store(long id, String name, String state) {
-    boolean isTombstone() {
-      return state.equals("Tombstone");
-    }
-  }
+  private @Nullable Map<Long, Meta> stores;
 
   /// An argument that names no store is a usage error of `command`.
   StoreNames(PdHttpClient pd, CommandLine command) {
@@ -34,13 +27,11 @@ final class StoreNames {
     this.command = command;
   }
 
-  /// The name in the `store` object of PD's API; empty if it has none.
-  static String nameIn(JsonNode store) {
-    return store
-        .path("labels")
-        .valueStream()
-        .filter(label -> label.path("key").asText().equalsIgnoreCase(StoreMeta.NAME_LABEL))
-        .map(label -> label.path("value").asText())
+  /// Empty if the store has no name.
+  static String nameIn(Meta store) {
+    return store.labels().stream()
+        .filter(label -> label.key().equalsIgnoreCase(StoreMeta.NAME_LABEL))
+        .map(Label::value)
         .findFirst()
         .orElse("");
   }
@@ -53,12 +44,12 @@ final class StoreNames {
     }
     var named =
         stores().values().stream()
-            .filter(store -> !argument.isEmpty() && store.name.equals(argument))
+            .filter(store -> !argument.isEmpty() && nameIn(store).equals(argument))
             .toList();
     var present = named.stream().filter(store -> !store.isTombstone()).toList();
     var candidates = present.isEmpty() ? named : present;
     if (candidates.size() == 1) {
-      return candidates.getFirst().id;
+      return candidates.getFirst().id();
     }
     throw new ParameterException(
         command,
@@ -69,7 +60,7 @@ final class StoreNames {
                 .formatted(
                     argument,
                     candidates.stream()
-                        .map(store -> store.id + " (" + store.state + ")")
+                        .map(store -> store.id() + " (" + store.stateName() + ")")
                         .collect(Collectors.joining(", "))));
   }
 
@@ -85,7 +76,7 @@ final class StoreNames {
   /// Empty if the store has no name.
   String name(long id) {
     var store = stores().get(id);
-    return store == null ? "" : store.name;
+    return store == null ? "" : nameIn(store);
   }
 
   /// Such as `4 (s1)`.
@@ -98,6 +89,10 @@ final class StoreNames {
     return "store " + title(id);
   }
 
+  static String describe(Meta store) {
+    return "store " + StoreMeta.title(store.id(), nameIn(store));
+  }
+
   /// Such as `1=s1,4=s2`, for those of the stores that have a name.
   String pairs(List<Long> ids) {
     return ids.stream()
@@ -106,14 +101,10 @@ final class StoreNames {
         .collect(Collectors.joining(","));
   }
 
-  private Map<Long, Store> stores() {
+  private Map<Long, Meta> stores() {
     if (stores == null) {
-      var found = new TreeMap<Long, Store>();
-      for (var entry : pd.get(INCLUDING_TOMBSTONES).path("stores")) {
-        var store = entry.path("store");
-        long id = store.path("id").asLong();
-        found.put(id, new Store(id, nameIn(store), store.path("state_name").asText()));
-      }
+      var found = new TreeMap<Long, Meta>();
+      pd.storesWithTombstones().forEach(entry -> found.put(entry.store().id(), entry.store()));
       stores = found;
     }
     return stores;

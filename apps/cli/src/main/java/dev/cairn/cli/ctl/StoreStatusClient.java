@@ -5,6 +5,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.http.JsonHttpClient;
+import dev.cairn.net.pdapi.StoreResponse;
 import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.tools.io.PdHttpClient;
 import java.io.IOException;
@@ -17,12 +18,12 @@ record StoreStatusClient(long id, String name, HostPort address, JsonHttpClient 
   /// The store with this ID, or all stores that PD lists if it is null.
   static List<StoreStatusClient> of(PdHttpClient pd, JsonHttpClient http, @Nullable Long id) {
     var found = new ArrayList<StoreStatusClient>();
-    for (var entry : pd.get("/stores").path("stores")) {
-      var store = entry.path("store");
-      if (id == null || store.path("id").asLong() == id) {
+    for (var entry : pd.stores()) {
+      var store = entry.store();
+      if (id == null || store.id() == id) {
         found.add(
             new StoreStatusClient(
-                store.path("id").asLong(), StoreNames.nameIn(store), statusAddress(store), http));
+                store.id(), StoreNames.nameIn(store), statusAddress(store), http));
       }
     }
     if (found.isEmpty()) {
@@ -35,18 +36,14 @@ record StoreStatusClient(long id, String name, HostPort address, JsonHttpClient 
 
   /// Rejects a remote store's loopback status address: on this machine it may belong to another
   /// process.
-  static HostPort statusAddress(JsonNode store) {
-    var status = HostPort.parse(store.path("status_address").asText(), "a status address");
-    var clientAddress = HostPort.parse(store.path("address").asText(), "a store's address");
+  static HostPort statusAddress(StoreResponse.Meta store) {
+    var status = HostPort.parse(store.statusAddress(), "a status address");
+    var clientAddress = HostPort.parse(store.address(), "a store's address");
     if (isLoopback(status) && !isLoopback(clientAddress)) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,
-          "store %s advertises the status address %s, which only its own machine can reach; start it with --status-addr %s:%d"
-              .formatted(
-                  StoreMeta.title(store.path("id").asLong(), StoreNames.nameIn(store)),
-                  status,
-                  clientAddress.host(),
-                  status.port()));
+          "%s advertises the status address %s, which only its own machine can reach; start it with --status-addr %s:%d"
+              .formatted(StoreNames.describe(store), status, clientAddress.host(), status.port()));
     }
     return status;
   }

@@ -77,7 +77,7 @@ final class StoreSubcommands {
     @Override
     String change(PdHttpClient pd, String store) {
       pd.send("DELETE", store + (force ? "?force" : ""), null);
-      var regions = pd.get(store).path("status").path("region_count").asText("0");
+      var regions = pd.store(id()).status().regionCount();
       return force
           ? name()
               + " is marked as destroyed; "
@@ -169,7 +169,7 @@ final class StoreSubcommands {
         labels.forEach(body::put);
         pd.send("POST", store + "/label" + (replace ? "?force" : ""), body);
       }
-      return String.join("\n", StoreCtl.table(pd.get(store)).lines());
+      return String.join("\n", StoreCtl.table(List.of(pd.store(id()))).lines());
     }
   }
 
@@ -282,10 +282,7 @@ final class StoreSubcommands {
 
     /// PD reports success also if the label matches no store.
     private static void requireStoreWithLabel(PdHttpClient pd, String key, String value) {
-      var label = NODES.objectNode().put("key", key).put("value", value);
-      if (pd.get("/stores").findValues("labels").stream()
-          .flatMap(JsonNode::valueStream)
-          .noneMatch(label::equals)) {
+      if (pd.stores().stream().noneMatch(entry -> entry.store().hasLabel(key, value))) {
         throw new CairnException(
             ErrorCode.REQUEST_FAILED, "no store has the label " + key + "=" + value);
       }

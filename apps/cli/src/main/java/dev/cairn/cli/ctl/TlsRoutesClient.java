@@ -9,7 +9,6 @@ import dev.cairn.net.revocation.RevocationRoute;
 import dev.cairn.net.revocation.RevokedKeys;
 import dev.cairn.net.status.TlsRoute;
 import dev.cairn.net.tls.KeyHashes;
-import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.tools.io.ErrorLine;
 import dev.cairn.tools.io.PdHttpClient;
 import java.io.IOException;
@@ -37,22 +36,19 @@ record TlsRoutesClient(
   static List<TlsRoutesClient> ofCluster(List<String> endpoints, JsonHttpClient http) {
     var pd = new PdHttpClient(endpoints, http);
     var servers = new ArrayList<TlsRoutesClient>();
-    for (var member : pd.get("/members").path("members")) {
+    for (var member : pd.members().members()) {
       servers.add(
           new TlsRoutesClient(
-              "PD member " + member.path("name").asText(),
-              () -> HostPort.parseTarget(member.at("/client_urls/0").asText(), "its client URL"),
+              "PD member " + member.name(),
+              () -> HostPort.parseTarget(member.clientUrl(), "its client URL"),
               RevocationRoute.PD_PREFIX,
               http));
     }
-    for (var entry : pd.get("/stores").path("stores")) {
-      var store = entry.path("store");
+    for (var entry : pd.stores()) {
+      var store = entry.store();
       servers.add(
           new TlsRoutesClient(
-              "store " + StoreMeta.title(store.path("id").asLong(), StoreNames.nameIn(store)),
-              () -> StoreStatusClient.statusAddress(store),
-              "",
-              http));
+              StoreNames.describe(store), () -> StoreStatusClient.statusAddress(store), "", http));
     }
     return servers;
   }

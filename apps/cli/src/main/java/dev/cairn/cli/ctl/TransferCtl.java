@@ -1,7 +1,5 @@
 package dev.cairn.cli.ctl;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.Exit;
@@ -48,36 +46,28 @@ final class TransferCtl extends CtlSubcommand {
     if (!ctl.host().isEmpty()) {
       checkHostIsLeader(http);
     }
-    var operator = JsonNodeFactory.instance.objectNode().put("name", "transfer-leader");
-    operator.put("region_id", region).put("to_store_id", target);
-    var response = http.send("POST", "/operators", operator);
+    var response = http.transferLeader(region, target);
     Confirmation.await(
         "the transfer",
         flags().cluster().timeout(),
         () -> {
-          long leader = leader(http);
+          long leader = http.leaderStore(region);
           return leader == target
               ? ""
               : "the leader of Region %d is %s"
                   .formatted(region, leader == 0 ? "unknown" : storeNames().describe(leader));
         });
-    say(response.asText());
+    say(response);
     note("%s leads Region %d".formatted(storeNames().describe(target), region));
     return Exit.OK;
   }
 
-  /// The store that leads the Region; 0 if PD knows none.
-  private long leader(PdHttpClient http) {
-    return http.get("/region/id/" + region).path("leader").path("store_id").asLong();
-  }
-
   private void checkHostIsLeader(PdHttpClient http) {
-    long leader = leader(http);
+    long leader = http.leaderStore(region);
     if (leader == 0) {
       throw failure("PD has no known leader for Region " + region);
     }
-    JsonNode store = http.get("/store/" + leader).path("store");
-    var address = store.path("address").asText();
+    var address = http.store(leader).store().address();
     if (!isSameAddress(
         HostPort.parse(address, "a store's address"), HostPort.parse(ctl.host(), "--host"))) {
       throw failure(

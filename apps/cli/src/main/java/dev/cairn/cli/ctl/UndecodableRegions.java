@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.RegionBounds;
+import dev.cairn.net.pdapi.PdJson;
+import dev.cairn.net.pdapi.RegionResponse;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.TreeSet;
@@ -13,31 +15,32 @@ import java.util.TreeSet;
 final class UndecodableRegions {
   private UndecodableRegions() {}
 
-  /// The list with only the Regions that have such a bound.
+  /// The list with only the Regions that have such a bound, with all fields that PD has sent.
   static JsonNode filter(JsonNode list) {
     var found = JsonNodeFactory.instance.arrayNode();
-    for (var region : list.path("regions")) {
-      if (!bounds(region).stream().allMatch(RegionBounds::isDecodable)) {
-        found.add(region);
+    var regions = PdJson.read("/regions", list, RegionResponse.Listing.class).regions();
+    for (int i = 0; i < regions.size(); i++) {
+      if (!bounds(regions.get(i)).stream().allMatch(RegionBounds::isDecodable)) {
+        found.add(list.get("regions").get(i));
       }
     }
     return JsonNodeFactory.instance.objectNode().put("count", found.size()).set("regions", found);
   }
 
   /// The guards of all such bounds, ascending.
-  static List<ByteString> guards(JsonNode list) {
+  static List<ByteString> guards(List<RegionResponse> regions) {
     var guards = new TreeSet<Key>();
-    for (var region : list.path("regions")) {
+    for (var region : regions) {
       bounds(region).forEach(bound -> guards.addAll(RegionBounds.guards(bound)));
     }
     return guards.stream().map(key -> ByteString.copyFrom(key.bytes())).toList();
   }
 
-  private static List<Key> bounds(JsonNode region) {
-    return List.of(key(region.path("start_key")), key(region.path("end_key")));
+  static List<Key> bounds(RegionResponse region) {
+    return List.of(key(region.startKey()), key(region.endKey()));
   }
 
-  private static Key key(JsonNode hex) {
-    return Key.of(HexFormat.of().parseHex(hex.asText()));
+  private static Key key(String hex) {
+    return Key.of(HexFormat.of().parseHex(hex));
   }
 }

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.net.pdapi.PdJson;
+import dev.cairn.net.pdapi.UnsafeRecoveryResponse;
 import dev.cairn.tools.io.PdHttpClient;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -14,6 +16,7 @@ import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -45,6 +48,7 @@ import picocli.CommandLine.Spec;
     })
 class UnsafeRecoveryCtl extends CtlSubcommand {
   private static final String UNSAFE = "/admin/unsafe/remove-failed-stores";
+  private static final String PLAN = UNSAFE + "/plan";
   private static final long POLL_MILLIS = 500;
   private static final int PLAN_POLLS_MAX = 120;
 
@@ -85,10 +89,10 @@ class UnsafeRecoveryCtl extends CtlSubcommand {
   public Integer call() {
     var pd = http();
     if (stores.equals(List.of("show"))) {
-      return report(pd.get(UNSAFE + "/plan"));
+      return report(pd.get(PLAN));
     }
     stores = stores.stream().map(store -> Long.toString(storeNames().id(store))).toList();
-    if (pd.get(UNSAFE + "/plan").path("state").asText().equals("running")) {
+    if (pd.get(PLAN, UnsafeRecoveryResponse.class).state().equals("running")) {
       if (!yes) {
         throw new CairnException(
             ErrorCode.REQUEST_FAILED,
@@ -98,7 +102,7 @@ class UnsafeRecoveryCtl extends CtlSubcommand {
       return runRecovery(pd);
     }
     var plan = plan(pd);
-    int regions = plan.path("regions").size() + plan.path("empty").size();
+    int regions = steps(plan).size();
     if (regions == 0) {
       say("Every Region still has a quorum without these stores; nothing was changed.");
       stores.forEach(store ->
@@ -124,11 +128,12 @@ class UnsafeRecoveryCtl extends CtlSubcommand {
   }
 
   /// Waits until all surviving stores have reported, and returns PD's plan.
-  private JsonNode plan(PdHttpClient pd) {
+  private UnsafeRecoveryResponse plan(PdHttpClient pd) {
     var lastStatus = "";
     for (int i = 0; i < PLAN_POLLS_MAX; i++) {
-      var response = pd.get(UNSAFE + "/plan?stores=" + String.join(",", stores));
-      if (response.has("regions")) {
+      var response =
+          pd.get(PLAN + "?stores=" + String.join(",", stores), UnsafeRecoveryResponse.class);
+      if (response.regions() != null) {
         return response;
       }
       lastStatus = printIfChanged(lastStatus, describeAwaited(response));
@@ -140,9 +145,8 @@ class UnsafeRecoveryCtl extends CtlSubcommand {
             + lastStatus);
   }
 
-  private String describeAwaited(JsonNode response) {
-    var names = new ArrayList<String>();
-    response.path("awaited").forEach(store -> names.add(storeNames().describe(store.asLong())));
+  private String describeAwaited(UnsafeRecoveryResponse response) {
+    var names = response.awaited().stream().map(storeNames()::describe).toList();
     return names.isEmpty()
         ? "All surviving stores have reported"
         : "Waiting for reports from " + String.join(", ", names);
@@ -156,15 +160,22 @@ class UnsafeRecoveryCtl extends CtlSubcommand {
     return now;
   }
 
-  private void printPlan(JsonNode plan) {
+  private void printPlan(UnsafeRecoveryResponse plan) {
     var titles = stores.stream().map(Long::valueOf).map(storeNames()::title).toList();
     note("Current recovery plan without stores " + String.join(", ", titles) + ":");
-    plan.path("regions").forEach(region -> note("  " + region.path("what").asText()));
-    for (var range : plan.path("empty")) {
-      note(
-          "  Keys [%s, %s) (hexadecimal) have no surviving replica: an empty Region will be created"
-              .formatted(range.path("start_key").asText(), range.path("end_key").asText()));
+    steps(plan).forEach(step -> note("  " + step));
+  }
+
+  /// One line for each Region that the plan recovers or creates.
+  private static List<String> steps(UnsafeRecoveryResponse plan) {
+    var steps = new ArrayList<String>();
+    Objects.requireNonNull(plan.regions()).forEach(region -> steps.add(region.what()));
+    for (var range : Objects.requireNonNull(plan.empty(), "PD's plan lacks the field empty")) {
+      steps.add(
+          "Keys [%s, %s) (hexadecimal) have no surviving replica: an empty Region will be created"
+              .formatted(range.startKey(), range.endKey()));
     }
+    return steps;
   }
 
   private boolean confirmed(int regions) {
@@ -181,20 +192,21 @@ class UnsafeRecoveryCtl extends CtlSubcommand {
   private JsonNode awaitFinished(PdHttpClient pd) {
     var lastStatus = "";
     while (true) {
-      var response = pd.get(UNSAFE + "/plan");
-      if (response.path("state").asText().equals("finished")) {
+      var response = pd.get(PLAN);
+      var progress = PdJson.read(PLAN, response, UnsafeRecoveryResponse.class);
+      if (progress.state().equals("finished")) {
         return response;
       }
-      lastStatus =
-          printIfChanged(
-              lastStatus,
-              response.has("regions") ? describeRemaining(response) : describeAwaited(response));
+      lastStatus = printIfChanged(lastStatus, describeProgress(progress));
       pause();
     }
   }
 
-  private static String describeRemaining(JsonNode response) {
-    int regions = response.path("regions").size() + response.path("empty").size();
+  private String describeProgress(UnsafeRecoveryResponse progress) {
+    if (progress.regions() == null) {
+      return describeAwaited(progress);
+    }
+    int regions = steps(progress).size();
     return regions == 0
         ? "All Regions recovered; verifying"
         : regions + (regions == 1 ? " Region" : " Regions") + " left to recover";
@@ -205,16 +217,13 @@ class UnsafeRecoveryCtl extends CtlSubcommand {
       say(PdHttpClient.pretty(response));
       return Exit.OK;
     }
-    response.path("done").forEach(line -> say(line.asText()));
+    var progress = PdJson.read(PLAN, response, UnsafeRecoveryResponse.class);
+    progress.done().forEach(this::say);
     say(
-        switch (response.path("state").asText()) {
+        switch (progress.state()) {
           case "finished" ->
               "Unsafe recovery finished: every Region has a quorum. PD now adds the missing replicas.\nWatches, standbys and the log backup cannot continue across it. Keep a standby or a log: it may have the only copy of a lost commit.";
-          case "running" ->
-              "Unsafe recovery is running. "
-                  + (response.has("regions")
-                      ? describeRemaining(response)
-                      : describeAwaited(response));
+          case "running" -> "Unsafe recovery is running. " + describeProgress(progress);
           default -> "No unsafe recovery has been started.";
         });
     return Exit.OK;

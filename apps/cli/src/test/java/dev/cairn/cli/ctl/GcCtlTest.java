@@ -1,6 +1,6 @@
 package dev.cairn.cli.ctl;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.math.BigInteger.ZERO;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
@@ -9,6 +9,8 @@ import dev.cairn.cli.Main;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.net.http.JsonHttpClient;
+import dev.cairn.net.pdapi.GcResponse;
+import dev.cairn.net.pdapi.PdJson;
 import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdServer;
 import io.grpc.ManagedChannel;
@@ -128,14 +130,17 @@ final class GcCtlTest {
 
   @Test
   void aBarrierThatIsSetAgainIsAFailure() throws IOException {
-    var state = "{'scopes': [{'scope': 'cluster', 'barriers': [{'id': 'busy'}]}]}";
+    var busy = List.of(new GcResponse.Barrier("busy", ZERO, 1));
+    var scope = new GcResponse.Scope("cluster", "", "pd", ZERO, ZERO, busy);
+    var state = new GcResponse(0, List.of(scope), List.of());
+    var removed = new GcResponse.Removed("busy", "cluster");
     var pd = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     pd.createContext(
         "/",
         exchange -> {
-          var json = exchange.getRequestMethod().equals("GET") ? state : "{'scope': 'cluster'}";
+          var response = exchange.getRequestMethod().equals("GET") ? state : removed;
           exchange.sendResponseHeaders(200, 0);
-          exchange.getResponseBody().write(json.replace('\'', '"').getBytes(UTF_8));
+          exchange.getResponseBody().write(PdJson.MAPPER.writeValueAsBytes(response));
           exchange.close();
         });
     pd.start();

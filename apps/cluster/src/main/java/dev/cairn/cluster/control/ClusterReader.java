@@ -2,6 +2,7 @@ package dev.cairn.cluster.control;
 
 import static java.util.stream.Collectors.toSet;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
@@ -10,6 +11,10 @@ import dev.cairn.cluster.plan.Registration;
 import dev.cairn.cluster.plan.Server;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.http.JsonHttpClient;
+import dev.cairn.net.pdapi.ClusterResponse;
+import dev.cairn.net.pdapi.MembersResponse;
+import dev.cairn.net.pdapi.RegionResponse;
+import dev.cairn.net.pdapi.StoreResponse;
 import dev.cairn.net.placement.HttpServerList;
 import dev.cairn.tools.io.ErrorLine;
 import dev.cairn.tools.io.PdHttpClient;
@@ -30,26 +35,26 @@ record ClusterReader(PdHttpClient pd, JsonHttpClient http) {
   private static final int VOTERS_MIN = 3;
   private static final String NO_RESPONSE = "no response";
 
+  /// The settings of the [#EVICTION] scheduler.
+  private record Eviction(@JsonProperty("store-id-ranges") Map<String, JsonNode> stores) {}
+
+  private record Rule(int count) {}
+
   ClusterState read() {
     try (var probes = Executors.newVirtualThreadPerTaskExecutor()) {
       var servers = new ArrayList<CompletableFuture<Registration>>();
-      var members = pd.get("/members");
-      for (var list : List.of("members", "learners")) {
-        members
-            .path(list)
-            .forEach(member ->
-                servers.add(
-                    CompletableFuture.supplyAsync(
-                        () -> member(member, members.path("leader"), list.equals("learners")),
-                        probes)));
+      var members = pd.members();
+      for (var list : List.of(members.members(), members.learners())) {
+        list.forEach(member ->
+            servers.add(CompletableFuture.supplyAsync(() -> member(member, members), probes)));
       }
       var stores = stores();
       var tombstones = new ArrayList<HostPort>();
       var lagging = stores.isEmpty() ? Set.<String>of() : laggingStores();
       var evicted = evictedStores();
       for (var store : stores) {
-        if (isTombstone(store)) {
-          tombstones.add(address(store.at("/store/address")));
+        if (store.store().isTombstone()) {
+          tombstones.add(address(store.store().address()));
         } else {
           servers.add(CompletableFuture.supplyAsync(() -> store(store, lagging, evicted), probes));
         }
@@ -96,68 +101,55 @@ record ClusterReader(PdHttpClient pd, JsonHttpClient http) {
         "");
   }
 
-  private List<JsonNode> stores() {
+  private List<StoreResponse> stores() {
     try {
-      return readStores();
+      return pd.storesWithTombstones();
     } catch (CairnException e) {
       if (e.code() != ErrorCode.REQUEST_FAILED) {
         throw e;
       }
       // PD refuses the request before the bootstrap, which may have happened since.
-      return isBootstrapped() ? readStores() : List.of();
+      var status = pd.get("/cluster/status", ClusterResponse.Status.class);
+      return status.isBootstrapped() ? pd.storesWithTombstones() : List.of();
     }
   }
 
-  private List<JsonNode> readStores() {
-    return pd.get("/stores?state=0&state=1&state=2").path("stores").valueStream().toList();
-  }
-
-  /// Before the bootstrap, PD reports Go's zero time.
-  private boolean isBootstrapped() {
-    return !pd.get("/cluster/status").path("raft_bootstrap_time").asText().startsWith("0001");
-  }
-
-  private Registration member(JsonNode member, JsonNode leader, boolean isLearner) {
-    var url = member.at("/client_urls/0");
-    var problem = url.asText().isEmpty() ? NO_RESPONSE : probe(address(url));
-    boolean isJoining = isLearner || url.asText().isEmpty();
+  private Registration member(MembersResponse.Member member, MembersResponse all) {
+    var url = member.clientUrl();
+    var problem = url.isEmpty() ? NO_RESPONSE : probe(address(url));
+    boolean isJoining = all.learners().contains(member) || url.isEmpty();
     return new Registration(
         Server.Kind.PD,
-        member.path("name").asText(),
-        address(url.asText().isEmpty() ? member.at("/peer_urls/0") : url),
-        member.path("member_id").asText(),
-        member.path("member_id").equals(leader.path("member_id")) ? 1 : 0,
+        member.name(),
+        address(url.isEmpty() ? member.peerUrls().getFirst() : url),
+        member.memberId().toString(),
+        member.memberId().equals(all.leader().memberId()) ? 1 : 0,
         false,
         isJoining ? "joining" : problem,
         !problem.startsWith(NO_RESPONSE),
         "");
   }
 
-  private Registration store(JsonNode store, Set<String> lagging, Set<String> evicted) {
-    var meta = store.path("store");
-    var status = store.path("status");
-    var id = meta.path("id").asText();
-    boolean isEdge =
-        meta.path("labels")
-            .valueStream()
-            .anyMatch(label ->
-                label.path("key").asText().equals(Topology.EDGE_LABEL)
-                    && label.path("value").asText().equals(Topology.EDGE_VALUE));
-    var problem = probe(address(meta.path("status_address")));
+  private Registration store(StoreResponse store, Set<String> lagging, Set<String> evicted) {
+    var meta = store.store();
+    var id = String.valueOf(meta.id());
+    boolean isEdge = meta.hasLabel(Topology.EDGE_LABEL, Topology.EDGE_VALUE);
+    var problem = probe(address(meta.statusAddress()));
     return new Registration(
         isEdge ? Server.Kind.EDGE : Server.Kind.STORE,
-        meta.path("address").asText(),
-        address(meta.path("address")),
+        meta.address(),
+        address(meta.address()),
         id,
-        status.path("leader_count").asInt(),
+        store.status().leaderCount(),
         evicted.contains(id),
         problem.isEmpty() && lagging.contains(id) ? "some of its replicas lag" : problem,
         !problem.startsWith(NO_RESPONSE),
-        meta.path("state_name").asText().equals("Offline")
-            ? status
-                .path("removal_blocked")
-                .asText("replicas left: " + status.path("region_count").asInt())
-            : "");
+        meta.stateName().equals("Offline") ? removalProgress(store.status()) : "");
+  }
+
+  private static String removalProgress(StoreResponse.Status status) {
+    var obstacle = status.removalBlocked();
+    return obstacle.isEmpty() ? "replicas left: " + status.regionCount() : obstacle;
   }
 
   private String probe(HostPort server) {
@@ -172,43 +164,38 @@ record ClusterReader(PdHttpClient pd, JsonHttpClient http) {
   }
 
   private Set<String> evictedStores() {
-    return pd.get("/schedulers").valueStream().noneMatch(name -> name.asText().equals(EVICTION))
-        ? Set.of()
-        : pd.get("/scheduler-config/" + EVICTION + "/list")
-            .path("store-id-ranges")
-            .propertyStream()
-            .map(Map.Entry::getKey)
-            .collect(toSet());
+    return List.of(pd.get("/schedulers", String[].class)).contains(EVICTION)
+        ? pd.get("/scheduler-config/" + EVICTION + "/list", Eviction.class).stores().keySet()
+        : Set.of();
   }
 
   private Set<String> laggingStores() {
-    return Stream.concat(
-            regions("pending-peer").flatMap(region -> region.path("pending_peers").valueStream()),
-            regions("down-peer")
-                .flatMap(region -> region.path("down_peers").valueStream())
-                .map(down -> down.path("peer")))
-        .filter(ClusterReader::isVoter)
-        .map(peer -> peer.path("store_id").asText())
+    return voterStores(
+            Stream.concat(
+                regions("pending-peer").flatMap(region -> region.pendingPeers().stream()),
+                regions("down-peer")
+                    .flatMap(region -> region.downPeers().stream())
+                    .map(RegionResponse.DownPeer::peer)))
         .collect(toSet());
   }
 
   /// PD's check for missing peers counts a learner as present, and also a peer on a store that has
   /// been replaced.
-  private int underReplicated(List<JsonNode> stores) {
-    int wanted = pd.get("/config/replicate").path("max-replicas").asInt();
+  private int underReplicated(List<StoreResponse> stores) {
+    int wanted = pd.replication().maxReplicas();
     if (wanted < VOTERS_MIN) {
-      return pd.get("/regions/count").path("count").asInt();
+      return pd.regionCount();
     }
     var gone =
         stores.stream()
-            .filter(store -> isTombstone(store) && store.at("/status/region_count").asInt() > 0)
-            .map(store -> store.at("/store/id").asText())
+            .filter(store -> store.store().isTombstone() && store.status().regionCount() > 0)
+            .map(store -> String.valueOf(store.store().id()))
             .collect(toSet());
     return (int)
         Stream.of(regions("miss-peer"), regions("learner-peer"), regionsOn(gone))
             .flatMap(regions -> regions)
             .filter(region -> votersOutside(gone, region) < wanted)
-            .map(region -> region.path("id"))
+            .map(RegionResponse::id)
             .distinct()
             .count();
   }
@@ -218,43 +205,36 @@ record ClusterReader(PdHttpClient pd, JsonHttpClient http) {
     return (int)
         regionsOn(stores)
             .filter(region -> 2 * votersOutside(stores, region) <= votersOutside(Set.of(), region))
-            .map(region -> region.path("id"))
+            .map(RegionResponse::id)
             .distinct()
             .count();
   }
 
-  private Stream<JsonNode> regionsOn(Set<String> stores) {
-    return stores.stream()
-        .flatMap(id -> pd.get("/regions/store/" + id).path("regions").valueStream());
+  private Stream<RegionResponse> regionsOn(Set<String> stores) {
+    return stores.stream().flatMap(id -> pd.regions("/regions/store/" + id).stream());
   }
 
-  private static long votersOutside(Set<String> stores, JsonNode region) {
-    return region
-        .path("peers")
-        .valueStream()
-        .filter(peer -> isVoter(peer) && !stores.contains(peer.path("store_id").asText()))
-        .count();
+  private static long votersOutside(Set<String> stores, RegionResponse region) {
+    return voterStores(region.peers().stream()).filter(id -> !stores.contains(id)).count();
   }
 
-  private static boolean isTombstone(JsonNode store) {
-    return store.at("/store/state_name").asText().equals("Tombstone");
+  private static Stream<String> voterStores(Stream<RegionResponse.Peer> peers) {
+    return peers.filter(peer -> !peer.isLearner()).map(peer -> String.valueOf(peer.storeId()));
   }
 
   private int edgeReplicas() {
-    return pd.get("/config/replicate").path("enable-placement-rules").asBoolean()
-        ? pd.get("/config/rules/group/" + RULE_GROUP).at("/0/count").asInt()
-        : 0;
+    if (!pd.replication().enablePlacementRules()) {
+      return 0;
+    }
+    var rules = pd.get("/config/rules/group/" + RULE_GROUP, Rule[].class);
+    return rules.length == 0 ? 0 : rules[0].count();
   }
 
-  private Stream<JsonNode> regions(String check) {
-    return pd.get("/regions/check/" + check).path("regions").valueStream();
+  private Stream<RegionResponse> regions(String check) {
+    return pd.regions("/regions/check/" + check).stream();
   }
 
-  private static boolean isVoter(JsonNode peer) {
-    return !peer.path("is_learner").asBoolean();
-  }
-
-  private static HostPort address(JsonNode text) {
-    return HostPort.parse(text.asText(), "an address from PD");
+  private static HostPort address(String text) {
+    return HostPort.parse(text, "an address from PD");
   }
 }

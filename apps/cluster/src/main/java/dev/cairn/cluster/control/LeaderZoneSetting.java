@@ -4,20 +4,21 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cluster.plan.Step;
+import dev.cairn.net.pdapi.ReplicationResponse;
 import dev.cairn.tools.io.PdHttpClient;
+import java.util.Objects;
 import java.util.Optional;
 
 /// Makes PD's `leader-zone` that of the topology. It is set online, so a change restarts nothing.
 ///
 /// @param zone empty for no preference
 record LeaderZoneSetting(String zone, PdHttpClient pd) {
-  private static final String ROUTE = "/config/replicate";
   private static final String KEY = "leader-zone";
 
   /// A first zone waits for all servers, since PD refuses one in which it knows no store. A change
   /// does not, since the previous zone may have failed.
   Optional<Setting> difference() {
-    var current = pd.get(ROUTE).path(KEY).asText();
+    var current = Objects.requireNonNullElse(pd.replication().leaderZone(), "");
     if (current.equals(zone)) {
       return Optional.empty();
     }
@@ -29,16 +30,11 @@ record LeaderZoneSetting(String zone, PdHttpClient pd) {
   }
 
   private boolean hasStore() {
-    return pd.get("/stores")
-        .path("stores")
-        .valueStream()
-        .flatMap(store -> store.at("/store/labels").valueStream())
-        .anyMatch(label ->
-            label.path("key").asText().equals("zone") && label.path("value").asText().equals(zone));
+    return pd.stores().stream().anyMatch(entry -> entry.store().hasLabel("zone", zone));
   }
 
   private void set() {
-    if (!pd.get(ROUTE).has(KEY)) {
+    if (pd.replication().leaderZone() == null) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID, "a leader zone needs release 0.5 or later");
     }
@@ -46,6 +42,7 @@ record LeaderZoneSetting(String zone, PdHttpClient pd) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID, "no store is in the leader zone '" + zone + "'");
     }
-    pd.send("POST", ROUTE, JsonNodeFactory.instance.objectNode().put(KEY, zone));
+    pd.send(
+        "POST", ReplicationResponse.ROUTE, JsonNodeFactory.instance.objectNode().put(KEY, zone));
   }
 }

@@ -153,7 +153,7 @@ public final class LoadedKeys {
 
   private HostPort statusAddress(String store) {
     return HostPort.parse(
-        pd.get("/store/" + store).at("/store/status_address").asText(), "an address from PD");
+        pd.store(Long.parseLong(store)).store().statusAddress(), "an address from PD");
   }
 
   private Optional<Step> checkCertificates(Server server, boolean mustReport) {

@@ -9,6 +9,7 @@ import dev.cairn.cluster.plan.Instance;
 import dev.cairn.cluster.plan.Observation;
 import dev.cairn.cluster.plan.Server;
 import dev.cairn.cluster.plan.Step;
+import dev.cairn.net.pdapi.ReplicationResponse;
 import dev.cairn.tools.io.PdHttpClient;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -39,26 +40,25 @@ record Locations(
 
   /// The labels come first, so that PD moves no replica before it knows where the stores are.
   List<Setting> differences(ClusterState cluster) {
-    var replication = pd.get("/config/replicate");
+    var replication = pd.replication();
     // PD then refuses every label that the administrator has not listed.
-    if (replication.path("strictly-match-label").asBoolean()) {
+    if (replication.strictlyMatchLabel()) {
       return List.of();
     }
     var differences = new ArrayList<Setting>();
     var storeKeys = new HashSet<String>();
-    var members = pd.get("/members").path("members");
+    var members = pd.members().members();
     for (var server : topology.servers()) {
       var registered = cluster.find(server).orElse(null);
       if (registered == null || server.isHttp()) {
         continue;
       }
       if (server.isPd()) {
-        members
-            .valueStream()
-            .filter(member ->
-                member.path("name").asText().equals(server.name()) && member.has("labels"))
-            .forEach(
-                member -> memberLabels(server, member.path("labels")).ifPresent(differences::add));
+        for (var member : members) {
+          if (member.name().equals(server.name()) && member.labels() != null) {
+            memberLabels(server, member.labels()).ifPresent(differences::add);
+          }
+        }
       } else {
         var current = storeLabels(registered.id());
         var wanted = wantedLabels(server);
@@ -73,8 +73,7 @@ record Locations(
         storeKeys.addAll(wanted.keySet());
       }
     }
-    locationLabels(words(replication.path(LOCATION_LABELS).asText()), storeKeys)
-        .ifPresent(differences::add);
+    locationLabels(words(replication.locationLabels()), storeKeys).ifPresent(differences::add);
     return differences;
   }
 
@@ -87,10 +86,17 @@ record Locations(
                 server.isStore() && seen.instance(server).map(Instance::isOutdated).orElse(true))
             .toList();
     if (starting.isEmpty()
-        || !replicationValue("strictly-match-label", settings, seen).equals("true")) {
+        || !replicationValue(
+                "strictly-match-label",
+                current -> String.valueOf(current.strictlyMatchLabel()),
+                settings,
+                seen)
+            .equals("true")) {
       return List.of();
     }
-    var required = new TreeSet<>(words(replicationValue(LOCATION_LABELS, settings, seen)));
+    var listed =
+        replicationValue(LOCATION_LABELS, ReplicationResponse::locationLabels, settings, seen);
+    var required = new TreeSet<>(words(listed));
     var refusals = new ArrayList<Finding>();
     for (var store : starting) {
       var keys = labelKeysAtStart(store, seen.cluster());
@@ -109,11 +115,15 @@ record Locations(
   }
 
   /// PD's value, unless the topology changes it.
-  private String replicationValue(String name, ServerSettings settings, Observation seen) {
+  private String replicationValue(
+      String name,
+      Function<ReplicationResponse, String> current,
+      ServerSettings settings,
+      Observation seen) {
     var member = seen.wanted().getFirst();
     var wanted = settings.after(member, "replication." + name);
     return seen.cluster().isKnown() && wanted.equals(settings.before(member, "replication." + name))
-        ? pd.get("/config/replicate").path(name).asText()
+        ? current.apply(pd.replication())
         : wanted.orElse("");
   }
 
@@ -129,9 +139,7 @@ record Locations(
     return labels.keySet();
   }
 
-  private Optional<Setting> memberLabels(Server member, JsonNode labels) {
-    var current = new TreeMap<String, String>();
-    labels.properties().forEach(label -> current.put(label.getKey(), label.getValue().asText()));
+  private Optional<Setting> memberLabels(Server member, Map<String, String> current) {
     var wanted = wantedLabels(member);
     // Otherwise PD would take the member and the stores beside it for two hosts.
     topology.servers().stream()
@@ -145,9 +153,10 @@ record Locations(
 
   private Map<String, String> storeLabels(String id) {
     var labels = new TreeMap<String, String>();
-    pd.get("/store/" + id)
-        .at("/store/labels")
-        .forEach(label -> labels.put(label.path("key").asText(), label.path("value").asText()));
+    pd.store(Long.parseLong(id))
+        .store()
+        .labels()
+        .forEach(label -> labels.put(label.key(), label.value()));
     return labels;
   }
 
@@ -204,7 +213,7 @@ record Locations(
     return Optional.of(
         setting(
             "set %s to '%s'".formatted(LOCATION_LABELS, value),
-            "/config/replicate",
+            ReplicationResponse.ROUTE,
             JsonNodeFactory.instance.objectNode().put(LOCATION_LABELS, value)));
   }
 

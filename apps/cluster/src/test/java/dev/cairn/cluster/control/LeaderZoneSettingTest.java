@@ -3,9 +3,11 @@ package dev.cairn.cluster.control;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.cairn.net.pdapi.StoreResponse.Label;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
@@ -14,19 +16,18 @@ final class LeaderZoneSettingTest {
 
   LeaderZoneSettingTest() throws IOException {
     pd = new FakePd();
-    pd.responses.put(
-        "/stores", "{'stores': [{'store': {'labels': [{'key': 'zone', 'value': 'a'}]}}]}");
+    pd.setStore("Up", "", new Label("zone", "a"));
   }
 
-  private Optional<Setting> difference(String replication, String zone) {
-    pd.responses.put("/config/replicate", replication);
+  private Optional<Setting> difference(@Nullable String current, String zone) {
+    pd.setReplication("", false, current);
     return new LeaderZoneSetting(zone, pd.client).difference();
   }
 
   @Test
   void aFailedZoneCanBeReplacedOrRemoved() {
     for (var zone : List.of("a", "")) {
-      var setting = difference("{'leader-zone': 'b'}", zone).orElseThrow();
+      var setting = difference("b", zone).orElseThrow();
       assertThat(setting.step().needsAllServers()).isFalse();
       setting.change().run();
     }
@@ -37,10 +38,10 @@ final class LeaderZoneSettingTest {
 
   @Test
   void anUnknownZoneOrAnOlderPdIsAnError() {
-    assertThat(difference("{}", "")).isEmpty();
-    assertThatThrownBy(difference("{}", "a").orElseThrow().change()::run)
+    assertThat(difference(null, "")).isEmpty();
+    assertThatThrownBy(difference(null, "a").orElseThrow().change()::run)
         .hasMessageContaining("release 0.5");
-    assertThatThrownBy(difference("{'leader-zone': ''}", "x").orElseThrow().change()::run)
+    assertThatThrownBy(difference("", "x").orElseThrow().change()::run)
         .hasMessageContaining("no store is in");
   }
 }

@@ -81,12 +81,9 @@ final class LoadedKeysTest {
     var other = new FakePd();
     servers.put("other", other);
     other.responses.put("/tls", FakePd.ERROR);
-    servers
-        .get("pd")
-        .responses
-        .put("/store/9", "{'store': {'status_address': '" + other.address() + "'}}");
+    servers.get("pd").setStore("Up", other.address().toString());
     var store =
-        new Registration(Server.Kind.STORE, "other", other.address(), "9", 0, false, "", true, "");
+        new Registration(Server.Kind.STORE, "other", other.address(), "1", 0, false, "", true, "");
     var cluster = new ClusterState("", List.of(store), 0, 0, List.of());
     assertThat(keys().awaitAuthorities(cluster).orElseThrow().text()).contains("not managed here");
 

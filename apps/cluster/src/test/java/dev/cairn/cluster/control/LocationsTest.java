@@ -7,6 +7,7 @@ import dev.cairn.cluster.plan.Registration;
 import dev.cairn.cluster.plan.Server;
 import dev.cairn.cluster.plan.Server.Kind;
 import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.pdapi.StoreResponse.Label;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -27,8 +28,8 @@ final class LocationsTest {
     for (var name : List.of("s2", "s3")) {
       settings.put(new Server(Kind.STORE, name, new HostPort(name, 3), 4, "data", ""), Map.of());
     }
-    pd.responses.put("/members", "{'members': [{'name': 'pd'}]}");
-    pd.responses.put("/store/1", "{'store': {'labels': [{'key': 'zone', 'value': 'a'}]}}");
+    pd.setMembers(FakePd.member(null));
+    pd.setStore("Up", "", new Label("zone", "a"));
   }
 
   /// Only `member` and `store` are registered.
@@ -59,10 +60,10 @@ final class LocationsTest {
 
   @Test
   void aMemberGetsLabelsOnlyFromAPdThatKeepsThem() {
-    pd.responses.put("/members", "{'members': [{'name': 'pd', 'labels': {}}]}");
+    pd.setMembers(FakePd.member(Map.of()));
     assertThat(changes()).contains("/members/name/pd/labels {'host':'0--1'}");
 
-    pd.responses.put("/members", "{'members': [{'name': 'pd', 'labels': {'host': '0--1'}}]}");
+    pd.setMembers(FakePd.member(Map.of("host", "0--1")));
     assertThat(changes()).noneMatch(change -> change.startsWith("/members"));
   }
 
@@ -70,8 +71,8 @@ final class LocationsTest {
   void labelsAndListsOfTheTopologyOverrideDerivedOnes() {
     settings.put(store, Map.of("server.labels.host", "\"own\""));
     settings.put(member, Map.of("replication.location-labels", "[\"rack\", \"host\"]"));
-    pd.responses.put("/config/replicate", "{'location-labels': 'hall,host'}");
-    pd.responses.put("/members", "{'members': [{'name': 'pd', 'labels': {}}]}");
+    pd.setReplication("hall,host", false, null);
+    pd.setMembers(FakePd.member(Map.of()));
 
     assertThat(changes())
         .containsExactly(
@@ -82,10 +83,10 @@ final class LocationsTest {
 
   @Test
   void anAdministratorsOwnListStays() {
-    pd.responses.put("/config/replicate", "{'location-labels': 'hall,host'}");
+    pd.setReplication("hall,host", false, null);
     assertThat(changes()).noneMatch(change -> change.startsWith("/config"));
 
-    pd.responses.put("/config/replicate", "{'strictly-match-label': 'true'}");
+    pd.setReplication("", true, null);
     assertThat(changes()).isEmpty();
   }
 }

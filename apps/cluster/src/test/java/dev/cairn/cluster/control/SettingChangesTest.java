@@ -8,6 +8,7 @@ import dev.cairn.cluster.plan.Observation;
 import dev.cairn.cluster.plan.Registration;
 import dev.cairn.cluster.plan.Server;
 import dev.cairn.net.channel.HostPort;
+import dev.cairn.net.pdapi.StoreResponse.Label;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -95,13 +96,10 @@ final class SettingChangesTest {
     set(wanted, "s2", "server.labels.rack = 'r'");
     set(wanted, "s4", "");
     try (var pd = new FakePd()) {
-      pd.responses.put(
-          "/store/1",
-          "{'store': {'labels': [{'key': 'zone', 'value': 'a'}, {'key': 'name', 'value': 's'}]}}");
+      pd.setStore("Up", "", new Label("zone", "a"), new Label("name", "s"));
       var locations = new Locations(settings().topology(), _ -> Map.of(), pd.client);
       assertThat(locations.refusals(settings(), observe())).isEmpty();
-      pd.responses.put(
-          "/config/replicate", "{'strictly-match-label': 'true', 'location-labels': 'zone'}");
+      pd.setReplication("zone", true, null);
       assertThat(locations.refusals(settings(), observe()))
           .map(Finding::server)
           .containsExactly(server("s2"), server("s4"));

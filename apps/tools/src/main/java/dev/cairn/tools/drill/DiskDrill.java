@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /// Hangs or slows the disk of the store that leads most Regions, under load, and measures the
 /// throughput. For one thread and one run.
@@ -85,18 +84,11 @@ final class DiskDrill {
 
   private TargetStore busiestStore() {
     var store =
-        stores()
-            .max(Comparator.comparingInt(entry -> entry.at("/status/leader_count").asInt()))
+        pd.stores().stream()
+            .max(Comparator.comparingInt(entry -> entry.status().leaderCount()))
             .orElseThrow()
-            .path("store");
-    return new TargetStore(
-        store.path("id").asLong(),
-        processes.serverAt(store.path("address").asText()),
-        store.path("status_address").asText());
-  }
-
-  private Stream<JsonNode> stores() {
-    return pd.get("/stores").path("stores").valueStream();
+            .store();
+    return new TargetStore(store.id(), processes.serverAt(store.address()), store.statusAddress());
   }
 
   private void inject(TargetStore target) {
@@ -121,23 +113,18 @@ final class DiskDrill {
 
   /// An operator that moves the most written Region that the store leads to another store.
   private JsonNode planMove(TargetStore target) {
-    var ids = stores().map(store -> store.at("/store/id").asLong()).toList();
+    var ids = pd.stores().stream().map(entry -> entry.store().id()).toList();
     var led =
-        pd.get("/regions")
-            .path("regions")
-            .valueStream()
-            .filter(region -> region.at("/leader/store_id").asLong() == target.id())
-            .sorted(Comparator.comparingLong(region -> -region.path("written_bytes").asLong()));
+        pd.regions("/regions").stream()
+            .filter(region -> region.leader().storeId() == target.id())
+            .sorted(Comparator.comparingLong(region -> -region.writtenBytes()));
     for (var region : led.toList()) {
       for (long id : ids) {
-        if (region
-            .path("peers")
-            .valueStream()
-            .noneMatch(peer -> peer.path("store_id").asLong() == id)) {
+        if (!region.storeIds().contains(id)) {
           return JsonNodeFactory.instance
               .objectNode()
               .put("name", "transfer-peer")
-              .put("region_id", region.path("id").asLong())
+              .put("region_id", region.id())
               .put("from_store_id", target.id())
               .put("to_store_id", id);
         }

@@ -1,6 +1,5 @@
 package dev.cairn.tools.drill;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.internal.ClusterConnection;
@@ -47,13 +46,12 @@ final class FaultInjector {
     var description = "the leader of Region %d is moved off store %d".formatted(id, from);
     progress.accept(description);
     watch.regionLost(id);
-    var operator = JsonNodeFactory.instance.objectNode().put("name", "transfer-leader");
-    pd.send("POST", "/operators", operator.put("region_id", id).put("to_store_id", to));
+    pd.transferLeader(id, to);
     return description;
   }
 
   private static boolean isUp(PdHttpClient pd, long store) {
-    return pd.get("/store/" + store).path("store").path("state_name").asText().equals("Up");
+    return pd.store(store).store().stateName().equals("Up");
   }
 
   /// Injects the fault into a cluster that the drill started.

@@ -8,6 +8,12 @@ import dev.cairn.base.error.ReleasedMessages;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.net.json.Json;
+import dev.cairn.net.pdapi.KeyspaceResponse;
+import dev.cairn.net.pdapi.MembersResponse;
+import dev.cairn.net.pdapi.PdJson;
+import dev.cairn.net.pdapi.RegionResponse;
+import dev.cairn.net.pdapi.ReplicationResponse;
+import dev.cairn.net.pdapi.StoreResponse;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
@@ -38,8 +44,63 @@ public final class PdHttpClient {
     return send("GET", path, null);
   }
 
-  /// Like [#get], with any method and an optional body. If a member may have received a change
-  /// without responding, the error says that the change may have been applied.
+  /// Like [#get(String)], for a response that must be a valid `type`; see [PdJson].
+  public <T> T get(String path, Class<T> type) {
+    return send("GET", path, null, type);
+  }
+
+  /// The stores that are not Tombstone.
+  public List<StoreResponse> stores() {
+    return get("/stores", StoreResponse.Listing.class).stores();
+  }
+
+  public List<StoreResponse> storesWithTombstones() {
+    return get("/stores?state=0&state=1&state=2", StoreResponse.Listing.class).stores();
+  }
+
+  public StoreResponse store(long id) {
+    return get("/store/" + id, StoreResponse.class);
+  }
+
+  /// The Regions that a route such as `/regions` or `/regions/store/4` lists.
+  public List<RegionResponse> regions(String path) {
+    return get(path, RegionResponse.Listing.class).regions();
+  }
+
+  public int regionCount() {
+    return get("/regions/count", RegionResponse.Count.class).count();
+  }
+
+  /// The store that leads the Region; 0 if PD knows none.
+  public long leaderStore(long region) {
+    return get("/region/id/" + region, RegionResponse.class).leader().storeId();
+  }
+
+  /// Requests the transfer without waiting for it, and returns PD's message.
+  public String transferLeader(long region, long store) {
+    var operator = Json.MAPPER.createObjectNode().put("name", "transfer-leader");
+    operator.put("region_id", region).put("to_store_id", store);
+    return send("POST", "/operators", operator).asText();
+  }
+
+  public MembersResponse members() {
+    return get("/members", MembersResponse.class);
+  }
+
+  public List<KeyspaceResponse> keyspaces() {
+    return get(KeyspaceResponse.ROUTE, KeyspaceResponse.Page.class).keyspaces();
+  }
+
+  public ReplicationResponse replication() {
+    return get(ReplicationResponse.ROUTE, ReplicationResponse.class);
+  }
+
+  public <T> T send(String method, String path, @Nullable JsonNode body, Class<T> type) {
+    return PdJson.read(path, send(method, path, body), type);
+  }
+
+  /// Like [#get(String)], with any method and an optional body. If a member may have received a
+  /// change without responding, the error says that the change may have been applied.
   public JsonNode send(String method, String path, @Nullable JsonNode body) {
     var caveat = "";
     var json = body == null ? null : body.toString();

@@ -101,7 +101,7 @@ public final class FailoverBenchmark extends WorkspaceBenchmark {
         awaitProgress(calls);
         calls.reset();
         int store = round % cluster.stores().size();
-        inject(event, cluster.stores().get(store), leaders, calls);
+        inject(event, cluster, store, leaders, calls);
         IntPredicate followed = region -> Leaders.storeOf(region) != store;
         KINDS.forEach(kind -> add(pauses, kind, calls.longestPauseMillis(kind, _ -> true)));
         add(
@@ -125,21 +125,22 @@ public final class FailoverBenchmark extends WorkspaceBenchmark {
 
   /// Returns once every caller has succeeded again. A planned restart includes the new start, and
   /// the return of the store's leaders.
-  private void inject(Event event, CairnCluster.Store store, Leaders leaders, CallLog calls)
+  private void inject(Event event, CairnCluster cluster, int store, Leaders leaders, CallLog calls)
       throws IOException, InterruptedException {
+    var process = cluster.stores().get(store).process();
     switch (event) {
       case NONE -> sleepSeconds(3);
       case STORE_RESTART -> {
-        restart(store.process());
+        restart(process);
         leaders.spread();
       }
       case PD_RESTART -> {
-        restart(leaders.ofPd());
+        restart(cluster.pdLeader());
         leaders.spread();
       }
-      case STORE_FREEZE -> store.process().pause();
-      case PD_FREEZE -> leaders.ofPd().pause();
-      case STORE_KILL -> store.process().kill();
+      case STORE_FREEZE -> process.pause();
+      case PD_FREEZE -> cluster.pdLeader().pause();
+      case STORE_KILL -> process.kill();
     }
     awaitProgress(calls);
   }

@@ -1,8 +1,6 @@
 package dev.cairn.benchmarks.failover;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.benchmarks.harness.CairnCluster;
-import dev.cairn.benchmarks.harness.Program;
 import java.io.IOException;
 import java.time.Duration;
 
@@ -24,14 +22,6 @@ final class Leaders {
     return region % STORES;
   }
 
-  Program ofPd() throws IOException {
-    var name = cluster.query("leader").required("name").asText();
-    return cluster.pdMembers().stream()
-        .filter(member -> member.name().equals(name))
-        .findFirst()
-        .orElseThrow();
-  }
-
   /// Waits for all servers, and gives each store the same number of leaders.
   void spread() throws IOException, InterruptedException {
     cluster.awaitFullyReady();
@@ -46,28 +36,15 @@ final class Leaders {
 
   /// Returns true if all leaders are in place.
   private boolean requestTransfers() throws IOException {
-    var all = cluster.query("regions").path("regions");
+    var all = cluster.regions();
     boolean isSpread = all.size() == regions;
     for (int i = 0; i < all.size(); i++) {
-      long store = idOf(cluster.stores().get(storeOf(i)));
-      if (all.get(i).path("leader").path("store_id").asLong() != store) {
+      long store = cluster.registration(cluster.stores().get(storeOf(i))).store().id();
+      if (all.get(i).leader().storeId() != store) {
         isSpread = false;
-        cluster.requestLeaderTransfer(all.get(i).required("id").asLong(), store);
+        cluster.requestLeaderTransfer(all.get(i).id(), store);
       }
     }
     return isSpread;
-  }
-
-  private long idOf(CairnCluster.Store store) throws IOException {
-    return cluster
-        .query("stores")
-        .required("stores")
-        .valueStream()
-        .map(entry -> entry.required("store"))
-        .filter(meta -> meta.required("address").asText().equals(store.address().toString()))
-        .map(meta -> meta.required("id"))
-        .mapToLong(JsonNode::asLong)
-        .findFirst()
-        .orElseThrow();
   }
 }

@@ -31,8 +31,8 @@ public final class BenchKeys {
   public static int regionsWithKeys(CairnCluster cluster, int keys) throws IOException {
     var hex = HexFormat.of().withUpperCase();
     var starts = new TreeSet<String>();
-    for (var region : cluster.query("regions").path("regions")) {
-      starts.add(hex.formatHex(hex.parseHex(region.required("start_key").asText())));
+    for (var region : cluster.regions()) {
+      starts.add(hex.formatHex(hex.parseHex(region.startKey())));
     }
     var used = new HashSet<String>();
     for (int number = 0; number < keys; number++) {

@@ -5,6 +5,10 @@ import static dev.cairn.benchmarks.harness.Commands.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.net.json.Json;
+import dev.cairn.net.pdapi.MembersResponse;
+import dev.cairn.net.pdapi.PdJson;
+import dev.cairn.net.pdapi.RegionResponse;
+import dev.cairn.net.pdapi.StoreResponse;
 import dev.cairn.net.port.FreePorts;
 import java.io.IOException;
 import java.time.Duration;
@@ -180,6 +184,30 @@ public final class CairnCluster {
     return Json.MAPPER.readTree(pdEndpoints.getFirst().get("/pd/api/v1/" + path));
   }
 
+  public <T> T query(String path, Class<T> type) throws IOException {
+    return PdJson.read(path, query(path), type);
+  }
+
+  public List<RegionResponse> regions() throws IOException {
+    return query("regions", RegionResponse.Listing.class).regions();
+  }
+
+  /// What PD knows about the store.
+  public StoreResponse registration(Store store) throws IOException {
+    return query("stores", StoreResponse.Listing.class).stores().stream()
+        .filter(entry -> entry.store().address().equals(store.address().toString()))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  public Program pdLeader() throws IOException {
+    var name = query("leader", MembersResponse.Member.class).name();
+    return pdMembers().stream()
+        .filter(member -> member.name().equals(name))
+        .findFirst()
+        .orElseThrow();
+  }
+
   /// Asks PD to move a Region's leader. PD may refuse, for example while it has another operator.
   public void requestLeaderTransfer(long region, long store) throws IOException {
     var operator =
@@ -202,7 +230,7 @@ public final class CairnCluster {
   }
 
   public int regionCount() throws IOException {
-    return query("regions/count").required("count").asInt();
+    return query("regions/count", RegionResponse.Count.class).count();
   }
 
   /// Repeats `cairn ctl region --check` until it passes, and returns its last line.
@@ -232,20 +260,19 @@ public final class CairnCluster {
   }
 
   private boolean isSettled() throws IOException {
-    var regions = query("regions").path("regions");
+    var regions = regions();
     return !regions.isEmpty()
-        && regions.valueStream().allMatch(CairnCluster::isReplicated)
+        && regions.stream().allMatch(CairnCluster::isReplicated)
         && query("operators").isEmpty();
   }
 
-  private static boolean isReplicated(JsonNode region) {
-    var voters =
-        region
-            .path("peers")
-            .valueStream()
-            .filter(peer -> peer.path("role_name").asText().equals("Voter"));
-    return region.path("leader").has("store_id")
-        && region.path("pending_peers").isEmpty()
-        && voters.count() == REPLICAS;
+  private static boolean isReplicated(RegionResponse region) {
+    return region.leader().storeId() != 0
+        && region.pendingPeers().isEmpty()
+        && voters(region) == REPLICAS;
+  }
+
+  public static long voters(RegionResponse region) {
+    return region.peers().stream().filter(peer -> peer.roleName().equals("Voter")).count();
   }
 }

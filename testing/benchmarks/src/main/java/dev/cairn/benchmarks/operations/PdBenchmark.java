@@ -50,14 +50,10 @@ public final class PdBenchmark extends WorkspaceBenchmark {
     System.out.println(find("registered .*", load.output()).group());
     System.out.println(load.logTail(3));
 
-    var leader = cluster.query("leader").required("name").asText();
+    var leader = cluster.pdLeader();
     int printed = load.output().length();
-    workspace.killServer(
-        cluster.pdMembers().stream()
-            .filter(member -> member.name().equals(leader))
-            .findFirst()
-            .orElseThrow());
-    System.out.printf("the leader %s is killed%n", leader);
+    workspace.killServer(leader);
+    System.out.printf("the leader %s is killed%n", leader.name());
     var output = workspace.finish(load).substring(printed);
     System.out.print(output);
     for (var member : workspace.servers()) {

@@ -96,15 +96,7 @@ public final class RepairBenchmark extends WorkspaceBenchmark {
       throws IOException, InterruptedException {
     long start = System.nanoTime();
     while (secondsSince(start) < TIMEOUT.toSeconds()) {
-      var store =
-          cluster
-              .query("stores")
-              .required("stores")
-              .valueStream()
-              .filter(each -> each.at("/store/address").asText().equals(dead.address().toString()))
-              .findFirst()
-              .orElseThrow();
-      if (store.requiredAt("/status/region_count").asInt() == 0) {
+      if (cluster.registration(dead).status().regionCount() == 0) {
         return secondsSince(start);
       }
       // PD sends no event when a store becomes empty, so this polls.

@@ -12,6 +12,7 @@ import dev.cairn.benchmarks.harness.Workspace;
 import dev.cairn.client.CairnClient;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.EventLoops;
+import dev.cairn.net.pdapi.MembersResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -75,7 +76,7 @@ public final class DistanceBenchmark extends Benchmark {
       cluster.awaitSettled();
       cluster.run("ctl split --txn b");
       try (var client =
-          CairnClient.connect(cluster.query("leader").at("/client_urls/0").asText())) {
+          CairnClient.connect(cluster.query("leader", MembersResponse.Member.class).clientUrl())) {
         measure("Cairn put", key -> client.raw().put(key, key));
         measure(
             "Cairn get",

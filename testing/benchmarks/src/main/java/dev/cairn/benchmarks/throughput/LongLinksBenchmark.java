@@ -11,7 +11,6 @@ import dev.cairn.client.KeyValue;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -92,13 +91,7 @@ public final class LongLinksBenchmark extends Benchmark {
     cluster.run("ctl store limit all 1000");
     cluster.run("ctl config set max-replicas 4");
     long start = System.nanoTime();
-    while (!cluster
-        .query("regions")
-        .required("regions")
-        .valueStream()
-        .allMatch(region ->
-            Collections.frequency(region.path("peers").findValuesAsText("role_name"), "Voter")
-                == 4)) {
+    while (!cluster.regions().stream().allMatch(region -> CairnCluster.voters(region) == 4)) {
       if (secondsSince(start) > TIMEOUT_SECONDS) {
         throw new IOException(
             "the replicas were not added; PD's operators: " + cluster.query("operators"));

@@ -55,17 +55,15 @@ final class ScanLoad implements AutoCloseable {
   }
 
   private static Context contextOfFirstRegion(CairnCluster cluster) throws IOException {
-    var region = cluster.query("regions").required("regions").required(0);
+    var region = cluster.regions().getFirst();
     return Context.newBuilder()
-        .setRegionId(region.required("id").asLong())
+        .setRegionId(region.id())
         .setRegionEpoch(
             RegionEpoch.newBuilder()
-                .setConfVer(region.requiredAt("/epoch/conf_ver").asLong())
-                .setVersion(region.requiredAt("/epoch/version").asLong()))
+                .setConfVer(region.epoch().confVer())
+                .setVersion(region.epoch().version()))
         .setPeer(
-            Peer.newBuilder()
-                .setId(region.requiredAt("/leader/id").asLong())
-                .setStoreId(region.requiredAt("/leader/store_id").asLong()))
+            Peer.newBuilder().setId(region.leader().id()).setStoreId(region.leader().storeId()))
         .build();
   }
 
