@@ -59,7 +59,6 @@ final class ClusterObserver implements AutoCloseable {
 
   /// `inputs` is the directory of [InputFiles].
   ClusterObserver(Path inputs) {
-
     client = cluster.cairnClient().timeout(TIMEOUT).connect();
     connection = cluster.caller().connect(TIMEOUT);
     client.raw().batchPut(Map.of("r/old", "raw-value", "r/delete", "v", "r/range/1", "v"));

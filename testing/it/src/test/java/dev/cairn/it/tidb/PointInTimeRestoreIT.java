@@ -24,14 +24,12 @@ final class PointInTimeRestoreIT {
   @Test
   void theRestoredClusterIsTheOneThatWasBackedUp() {
     try (var source = startCluster()) {
-
       try (var tidb = Tidb.on(source);
           var sql = tidb.connect()) {
         fill(source, sql);
       }
     }
     try (var target = startCluster()) {
-
       assertThat(cairn(target, "restore point --full %1$s/full --log %1$s/log --to " + restoredTs))
           .contains("Restored resource groups")
           .doesNotContain("warning");
