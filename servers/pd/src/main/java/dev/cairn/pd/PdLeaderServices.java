@@ -1,6 +1,5 @@
 package dev.cairn.pd;
 
-import com.google.common.collect.ImmutableClassToInstanceMap;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
@@ -42,7 +41,7 @@ final class PdLeaderServices implements LeadershipListener {
   private final Dependencies dependencies;
   private final CompletableFuture<Void> firstLeadership = new CompletableFuture<>();
   private @Nullable TermServices currentTerm;
-  private RunningTerm running = new RunningTerm();
+  private RunningTerm running;
 
   /// Non-null while the services run.
   private @Nullable RecoveryHold hold;
@@ -70,6 +69,7 @@ final class PdLeaderServices implements LeadershipListener {
 
   PdLeaderServices(Dependencies dependencies) {
     this.dependencies = dependencies;
+    this.running = new RunningTerm(dependencies);
   }
 
   @Override
@@ -221,9 +221,8 @@ final class PdLeaderServices implements LeadershipListener {
 
   private void stopServices() {
     dependencies.port().serveAsFollower();
-    dependencies.currentTerm().set(ImmutableClassToInstanceMap.of());
     hold = null;
     running.stop();
-    running = new RunningTerm();
+    running = new RunningTerm(dependencies);
   }
 }

@@ -28,6 +28,11 @@ final class RunningTerm implements TermBuilder {
   private final List<RepeatingTask> tasks = new ArrayList<>();
   private final ClassToInstanceMap<Object> components = MutableClassToInstanceMap.create();
   private final CloseStack resources = new CloseStack();
+  private final PdLeaderServices.Dependencies member;
+
+  RunningTerm(PdLeaderServices.Dependencies member) {
+    this.member = member;
+  }
 
   @Override
   public void addService(BindableService service) {
@@ -62,6 +67,8 @@ final class RunningTerm implements TermBuilder {
   @Override
   public <T> T publish(Class<T> type, T component) {
     Invariant.check(components.putInstance(type, component) == null, "a term has one " + type);
+    // At once, because readiness must see a leader that has not heard from its Regions yet.
+    member.currentTerm().set(ImmutableClassToInstanceMap.copyOf(components));
     return component;
   }
 
@@ -79,9 +86,8 @@ final class RunningTerm implements TermBuilder {
     return List.copyOf(listeners);
   }
 
-  /// Publishes the components, serves the services and pages, and then starts the tasks.
-  void start(PdLeaderServices.Dependencies member, Loop timer) {
-    member.currentTerm().set(ImmutableClassToInstanceMap.copyOf(components));
+  /// Serves the services and pages, and then starts the tasks.
+  void start(Loop timer) {
     member
         .port()
         .serveAsLeader(
@@ -93,6 +99,7 @@ final class RunningTerm implements TermBuilder {
   }
 
   void stop() {
+    member.currentTerm().set(ImmutableClassToInstanceMap.of());
     resources.close();
   }
 }

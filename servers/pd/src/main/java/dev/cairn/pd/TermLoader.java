@@ -70,7 +70,7 @@ record TermLoader(
     new LeaderTasks(dependencies, core, formats, heartbeats, timer).addTo(term);
     var hold = new RecoveryHold(meta, core.driver(), core.gc());
     term.every(HOLD_REMINDER, hold::remind);
-    term.start(dependencies, timer);
+    term.start(timer);
     return hold;
   }
 

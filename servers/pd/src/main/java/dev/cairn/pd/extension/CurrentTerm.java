@@ -5,7 +5,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// The components of the current term, for what outlives a term, such as metrics and readiness
-/// checks. Each term is published as one immutable object. Thread-safe.
+/// checks. They are one immutable object, which the leader replaces as a whole. Thread-safe.
 public final class CurrentTerm {
   private volatile ImmutableClassToInstanceMap<Object> components =
       ImmutableClassToInstanceMap.of();
