@@ -130,6 +130,7 @@ final class DashboardIT {
     try (LOAD) {
       loadClient.close();
     }
+    LOAD.check();
   }
 
   @BeforeEach
