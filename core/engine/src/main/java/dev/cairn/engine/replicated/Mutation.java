@@ -9,6 +9,15 @@ public sealed interface Mutation {
   /// The column family that it changes.
   ColumnFamily family();
 
+  /// The key that it changes, or the start of its range.
+  default byte[] firstKey() {
+    return switch (this) {
+      case Put put -> put.key();
+      case Delete delete -> delete.key();
+      case DeleteRange range -> range.start();
+    };
+  }
+
   /// Sets a value.
   record Put(ColumnFamily family, byte[] key, byte[] value) implements Mutation {}
 

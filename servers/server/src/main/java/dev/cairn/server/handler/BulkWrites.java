@@ -52,14 +52,6 @@ public final class BulkWrites {
     return mutations.stream().allMatch(Mutation.Put.class::isInstance);
   }
 
-  public static byte[] keyOf(Mutation mutation) {
-    return switch (mutation) {
-      case Mutation.Put put -> put.key();
-      case Mutation.Delete delete -> delete.key();
-      case Mutation.DeleteRange range -> range.start();
-    };
-  }
-
   /// The memory of the mutations, which exceeds their size in a log entry.
   public static long sizeOf(List<Mutation> change) {
     long bytes = 0;
@@ -71,6 +63,6 @@ public final class BulkWrites {
 
   public static long pairBytes(Mutation mutation) {
     long valueBytes = mutation instanceof Mutation.Put put ? put.value().length : 0;
-    return keyOf(mutation).length + valueBytes;
+    return mutation.firstKey().length + valueBytes;
   }
 }

@@ -31,7 +31,7 @@ sealed interface RawOnlyPlan {
       for (var mutation : mutations) {
         if (mutation.family() == ColumnFamily.DEFAULT
             && (mutation instanceof Mutation.DeleteRange
-                || TxnValues.mayContain(firstKey(mutation)))) {
+                || TxnValues.mayContain(mutation.firstKey()))) {
           return true;
         }
       }
@@ -45,7 +45,7 @@ sealed interface RawOnlyPlan {
   static RawOnlyPlan of(WriteCommand command, Region region, Reads snapshot, long entryBytesMax) {
     if (command instanceof WriteCommand.Mutate(var mutations, _)) {
       for (var mutation : mutations) {
-        var outside = RegionRequests.checkKeyInRegion(region, firstKey(mutation));
+        var outside = RegionRequests.checkKeyInRegion(region, mutation.firstKey());
         if (outside != null) {
           return refused(outside);
         }
@@ -88,7 +88,7 @@ sealed interface RawOnlyPlan {
     var raw = new ArrayList<Mutation>();
     try (var txnValues = new TxnValues(snapshot, region.range())) {
       for (var mutation : mutations) {
-        if (!txnValues.contains(firstKey(mutation))) {
+        if (!txnValues.contains(mutation.firstKey())) {
           raw.add(mutation);
         } else if (mutation instanceof Mutation.Put(var family, var key, var value)
             && !Arrays.equals(value, snapshot.get(family, key))) {
@@ -103,13 +103,5 @@ sealed interface RawOnlyPlan {
     return new Finished(
         RawWriteResult.rejected(
             "the raw key " + Key.of(key) + " holds the value of a transaction; use another key"));
-  }
-
-  private static byte[] firstKey(Mutation mutation) {
-    return switch (mutation) {
-      case Mutation.Put put -> put.key();
-      case Mutation.Delete delete -> delete.key();
-      case Mutation.DeleteRange deletion -> deletion.start();
-    };
   }
 }

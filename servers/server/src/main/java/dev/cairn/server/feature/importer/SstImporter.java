@@ -1,12 +1,10 @@
 package dev.cairn.server.feature.importer;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import dev.cairn.base.env.Disk;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
-import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.server.admission.MemoryQuota;
@@ -157,15 +155,6 @@ final class SstImporter {
         .scheduleNext();
   }
 
-  private static ByteString keyOf(Mutation change) {
-    return UnsafeByteOperations.unsafeWrap(
-        switch (change) {
-          case Mutation.Put put -> put.key();
-          case Mutation.Delete delete -> delete.key();
-          case Mutation.DeleteRange range -> range.start();
-        });
-  }
-
   /// Ingests the files of one request, one write at a time.
   private final class IngestTask implements Runnable {
     private final Context context;
@@ -220,7 +209,9 @@ final class SstImporter {
 
     /// Each write is admitted on its own, so that a long import does not delay a write fence.
     private void write(StagedFile.StagedBatch batch, StagedState staged, boolean asFiles) {
-      var keys = WrittenKeys.of(batch.changes(), SstImporter::keyOf);
+      var keys =
+          WrittenKeys.of(
+              batch.changes(), change -> UnsafeByteOperations.unsafeWrap(change.firstKey()));
       switch (dependencies.guard().admit(context, keys)) {
         case WriteGuard.Admitted admitted ->
             admitted.<WriteOutcome>run(

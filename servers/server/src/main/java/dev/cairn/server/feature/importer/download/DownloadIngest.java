@@ -91,7 +91,7 @@ final class DownloadIngest {
     try (var pairs = new MergedPairs(layouts, store.files(), call)) {
       var changes = changes(pairs, view);
       for (var change = changes.next(); change != null; change = changes.next()) {
-        var key = Key.of(BulkWrites.keyOf(change.getFirst()));
+        var key = Key.of(change.getFirst().firstKey());
         if (!view.region().range().contains(key)) {
           return new RegionError.KeyNotInRegion(key, view.region());
         }
@@ -112,7 +112,7 @@ final class DownloadIngest {
     if (size > limit) {
       throw new RefusedException(
           "the key %s and its value take %d bytes, but raftstore.raft-entry-max-size allows %d"
-              .formatted(Printable.marked(BulkWrites.keyOf(change.getFirst())), size, limit));
+              .formatted(Printable.marked(change.getFirst().firstKey()), size, limit));
     }
   }
 
@@ -222,8 +222,7 @@ final class DownloadIngest {
   /// Each write is admitted on its own, so that a long ingest does not delay a write fence.
   private @Nullable RegionError write(List<Mutation> batch) {
     call.checkActive();
-    var keys =
-        WrittenKeys.of(batch, change -> UnsafeByteOperations.unsafeWrap(BulkWrites.keyOf(change)));
+    var keys = WrittenKeys.of(batch, change -> UnsafeByteOperations.unsafeWrap(change.firstKey()));
     WriteOutcome outcome =
         call.await(done -> {
           switch (store.guard().admit(context, keys)) {
