@@ -4,31 +4,20 @@ import com.google.protobuf.ByteString;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.handler.RequestHandler;
+import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ResponseCallback;
 import java.util.ArrayList;
-import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RawBatchDeleteRequest;
 import kvproto.kvrpcpb.RawBatchDeleteResponse;
 import org.jspecify.annotations.Nullable;
 
 /// Handles RawBatchDelete: deletes keys of one Region atomically.
-final class RawBatchDelete
-    implements RequestHandler<RawBatchDeleteRequest, RawBatchDeleteResponse> {
+final class RawBatchDelete extends NamedHandler<RawBatchDeleteRequest, RawBatchDeleteResponse> {
   private final RawWriteExecutor writer;
 
   RawBatchDelete(RawWriteExecutor writer) {
+    super("raw_batch_delete", RawBatchDeleteRequest::getContext);
     this.writer = writer;
-  }
-
-  @Override
-  public String name() {
-    return "raw_batch_delete";
-  }
-
-  @Override
-  public Context context(RawBatchDeleteRequest request) {
-    return request.getContext();
   }
 
   @Override

@@ -8,36 +8,26 @@ import dev.cairn.mvcc.read.TxnValues;
 import dev.cairn.net.channel.WireBytes;
 import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.error.ErrorMapper;
+import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.RegionRequests;
-import dev.cairn.server.handler.RequestHandler;
 import dev.cairn.server.handler.ResponseCallback;
 import java.util.ArrayList;
 import kvproto.errorpb.Error;
-import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.KvPair;
 import kvproto.kvrpcpb.RawBatchGetRequest;
 import kvproto.kvrpcpb.RawBatchGetResponse;
 
 /// Handles RawBatchGet: reads keys of one Region from one snapshot, in request order. Keys without
 /// a value are omitted.
-final class RawBatchGet implements RequestHandler<RawBatchGetRequest, RawBatchGetResponse> {
+final class RawBatchGet extends NamedHandler<RawBatchGetRequest, RawBatchGetResponse> {
   private final ReadExecutor readExecutor;
   private final RawRules rules;
 
   RawBatchGet(ReadExecutor readExecutor, RawRules rules) {
+    super("raw_batch_get", RawBatchGetRequest::getContext);
     this.readExecutor = readExecutor;
     this.rules = rules;
-  }
-
-  @Override
-  public String name() {
-    return "raw_batch_get";
-  }
-
-  @Override
-  public Context context(RawBatchGetRequest request) {
-    return request.getContext();
   }
 
   @Override

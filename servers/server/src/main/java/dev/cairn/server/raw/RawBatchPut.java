@@ -4,32 +4,22 @@ import com.google.protobuf.ByteString;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.handler.RequestHandler;
+import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ResponseCallback;
 import java.util.ArrayList;
 import java.util.List;
-import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.KvPair;
 import kvproto.kvrpcpb.RawBatchPutRequest;
 import kvproto.kvrpcpb.RawBatchPutResponse;
 import org.jspecify.annotations.Nullable;
 
 /// Handles RawBatchPut: writes pairs of one Region atomically. Of duplicate keys, the last wins.
-final class RawBatchPut implements RequestHandler<RawBatchPutRequest, RawBatchPutResponse> {
+final class RawBatchPut extends NamedHandler<RawBatchPutRequest, RawBatchPutResponse> {
   private final RawWriteExecutor writer;
 
   RawBatchPut(RawWriteExecutor writer) {
+    super("raw_batch_put", RawBatchPutRequest::getContext);
     this.writer = writer;
-  }
-
-  @Override
-  public String name() {
-    return "raw_batch_put";
-  }
-
-  @Override
-  public Context context(RawBatchPutRequest request) {
-    return request.getContext();
   }
 
   @Override

@@ -5,13 +5,12 @@ import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.error.ErrorMapper;
+import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ReadExecutor;
-import dev.cairn.server.handler.RequestHandler;
 import dev.cairn.server.handler.ResponseCallback;
 import java.util.ArrayList;
 import java.util.List;
 import kvproto.errorpb.Error;
-import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.KeyRange;
 import kvproto.kvrpcpb.RawBatchScanRequest;
 import kvproto.kvrpcpb.RawBatchScanResponse;
@@ -19,25 +18,16 @@ import org.jspecify.annotations.Nullable;
 
 /// Handles RawBatchScan: runs several scans of one Region on one snapshot. As in TiKV, a range
 /// without an end key ends where the next one starts.
-final class RawBatchScan implements RequestHandler<RawBatchScanRequest, RawBatchScanResponse> {
+final class RawBatchScan extends NamedHandler<RawBatchScanRequest, RawBatchScanResponse> {
   private final ReadExecutor readExecutor;
   private final RawRules rules;
   private final ExpiredPairRemover remover;
 
   RawBatchScan(ReadExecutor readExecutor, RawRules rules, ExpiredPairRemover remover) {
+    super("raw_batch_scan", RawBatchScanRequest::getContext);
     this.remover = remover;
     this.readExecutor = readExecutor;
     this.rules = rules;
-  }
-
-  @Override
-  public String name() {
-    return "raw_batch_scan";
-  }
-
-  @Override
-  public Context context(RawBatchScanRequest request) {
-    return request.getContext();
   }
 
   @Override

@@ -6,13 +6,12 @@ import dev.cairn.engine.Cursor;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.error.ErrorMapper;
+import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ReadExecutor;
-import dev.cairn.server.handler.RequestHandler;
 import dev.cairn.server.handler.ResponseCallback;
 import java.util.ArrayList;
 import kvproto.errorpb.Error;
 import kvproto.kvrpcpb.ChecksumAlgorithm;
-import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.KeyRange;
 import kvproto.kvrpcpb.RawChecksumRequest;
 import kvproto.kvrpcpb.RawChecksumResponse;
@@ -20,23 +19,14 @@ import kvproto.kvrpcpb.RawChecksumResponse;
 /// Handles RawChecksum over ranges of one Region, on one snapshot. The checksum is the XOR of each
 /// pair's CRC-64 (key, then value), so it is independent of order and partial results can be
 /// combined. It covers keys and values as clients see them, without expired pairs.
-final class RawChecksum implements RequestHandler<RawChecksumRequest, RawChecksumResponse> {
+final class RawChecksum extends NamedHandler<RawChecksumRequest, RawChecksumResponse> {
   private final ReadExecutor readExecutor;
   private final RawRules rules;
 
   RawChecksum(ReadExecutor readExecutor, RawRules rules) {
+    super("raw_checksum", RawChecksumRequest::getContext);
     this.readExecutor = readExecutor;
     this.rules = rules;
-  }
-
-  @Override
-  public String name() {
-    return "raw_checksum";
-  }
-
-  @Override
-  public Context context(RawChecksumRequest request) {
-    return request.getContext();
   }
 
   @Override

@@ -6,30 +6,20 @@ import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.net.channel.WireBytes;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.handler.RequestHandler;
+import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ResponseCallback;
-import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RawCASRequest;
 import kvproto.kvrpcpb.RawCASResponse;
 import org.jspecify.annotations.Nullable;
 
 /// Handles RawCompareAndSwap. An expired value counts as absent. The response always carries the
 /// previous value.
-final class RawCompareAndSwap implements RequestHandler<RawCASRequest, RawCASResponse> {
+final class RawCompareAndSwap extends NamedHandler<RawCASRequest, RawCASResponse> {
   private final RawWriteExecutor writer;
 
   RawCompareAndSwap(RawWriteExecutor writer) {
+    super("raw_compare_and_swap", RawCASRequest::getContext);
     this.writer = writer;
-  }
-
-  @Override
-  public String name() {
-    return "raw_compare_and_swap";
-  }
-
-  @Override
-  public Context context(RawCASRequest request) {
-    return request.getContext();
   }
 
   @Override

@@ -3,30 +3,20 @@ package dev.cairn.server.raw;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.handler.RequestHandler;
+import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ResponseCallback;
 import java.util.List;
-import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RawDeleteRequest;
 import kvproto.kvrpcpb.RawDeleteResponse;
 import org.jspecify.annotations.Nullable;
 
 /// Handles RawDelete. Deleting a missing key succeeds.
-final class RawDelete implements RequestHandler<RawDeleteRequest, RawDeleteResponse> {
+final class RawDelete extends NamedHandler<RawDeleteRequest, RawDeleteResponse> {
   private final RawWriteExecutor writer;
 
   RawDelete(RawWriteExecutor writer) {
+    super("raw_delete", RawDeleteRequest::getContext);
     this.writer = writer;
-  }
-
-  @Override
-  public String name() {
-    return "raw_delete";
-  }
-
-  @Override
-  public Context context(RawDeleteRequest request) {
-    return request.getContext();
   }
 
   @Override

@@ -4,10 +4,9 @@ import com.google.protobuf.ByteString;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.handler.RequestHandler;
+import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ResponseCallback;
 import java.util.List;
-import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RawDeleteRangeRequest;
 import kvproto.kvrpcpb.RawDeleteRangeResponse;
 import org.jspecify.annotations.Nullable;
@@ -15,22 +14,12 @@ import org.jspecify.annotations.Nullable;
 /// Handles RawDeleteRange: deletes a range of one Region atomically. An empty end key means the
 /// Region's end. With `cairn_raw_only`, a range with many transactional keys takes several
 /// requests.
-final class RawDeleteRange
-    implements RequestHandler<RawDeleteRangeRequest, RawDeleteRangeResponse> {
+final class RawDeleteRange extends NamedHandler<RawDeleteRangeRequest, RawDeleteRangeResponse> {
   private final RawWriteExecutor writer;
 
   RawDeleteRange(RawWriteExecutor writer) {
+    super("raw_delete_range", RawDeleteRangeRequest::getContext);
     this.writer = writer;
-  }
-
-  @Override
-  public String name() {
-    return "raw_delete_range";
-  }
-
-  @Override
-  public Context context(RawDeleteRangeRequest request) {
-    return request.getContext();
   }
 
   @Override

@@ -7,17 +7,16 @@ import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.read.TxnValues;
 import dev.cairn.net.channel.WireBytes;
 import dev.cairn.server.error.ErrorMapper;
+import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.RegionRequests;
-import dev.cairn.server.handler.RequestHandler;
 import dev.cairn.server.handler.ResponseCallback;
-import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RawGetRequest;
 import kvproto.kvrpcpb.RawGetResponse;
 import org.jspecify.annotations.Nullable;
 
 /// Handles RawGet. A block cache hit is served on the thread that received the request.
-final class RawGet implements RequestHandler<RawGetRequest, RawGetResponse> {
+final class RawGet extends NamedHandler<RawGetRequest, RawGetResponse> {
   private static final RawGetResponse NOT_FOUND =
       RawGetResponse.newBuilder().setNotFound(true).build();
 
@@ -25,18 +24,9 @@ final class RawGet implements RequestHandler<RawGetRequest, RawGetResponse> {
   private final RawRules rules;
 
   RawGet(ReadExecutor readExecutor, RawRules rules) {
+    super("raw_get", RawGetRequest::getContext);
     this.readExecutor = readExecutor;
     this.rules = rules;
-  }
-
-  @Override
-  public String name() {
-    return "raw_get";
-  }
-
-  @Override
-  public Context context(RawGetRequest request) {
-    return request.getContext();
   }
 
   @Override

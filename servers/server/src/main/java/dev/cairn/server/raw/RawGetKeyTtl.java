@@ -7,18 +7,17 @@ import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.server.error.ErrorMapper;
+import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.RegionRequests;
-import dev.cairn.server.handler.RequestHandler;
 import dev.cairn.server.handler.ResponseCallback;
-import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RawGetKeyTTLRequest;
 import kvproto.kvrpcpb.RawGetKeyTTLResponse;
 import org.jspecify.annotations.Nullable;
 
 /// Handles RawGetKeyTTL: returns a key's remaining seconds, or 0 if it never expires. Scheduled
 /// like [RawGet].
-final class RawGetKeyTtl implements RequestHandler<RawGetKeyTTLRequest, RawGetKeyTTLResponse> {
+final class RawGetKeyTtl extends NamedHandler<RawGetKeyTTLRequest, RawGetKeyTTLResponse> {
   private static final RawGetKeyTTLResponse NOT_FOUND =
       RawGetKeyTTLResponse.newBuilder().setNotFound(true).build();
 
@@ -26,18 +25,9 @@ final class RawGetKeyTtl implements RequestHandler<RawGetKeyTTLRequest, RawGetKe
   private final RawRules rules;
 
   RawGetKeyTtl(ReadExecutor readExecutor, RawRules rules) {
+    super("raw_get_key_ttl", RawGetKeyTTLRequest::getContext);
     this.readExecutor = readExecutor;
     this.rules = rules;
-  }
-
-  @Override
-  public String name() {
-    return "raw_get_key_ttl";
-  }
-
-  @Override
-  public Context context(RawGetKeyTTLRequest request) {
-    return request.getContext();
   }
 
   @Override

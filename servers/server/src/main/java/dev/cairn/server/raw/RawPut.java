@@ -3,30 +3,20 @@ package dev.cairn.server.raw;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.handler.RequestHandler;
+import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ResponseCallback;
 import java.util.List;
-import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RawPutRequest;
 import kvproto.kvrpcpb.RawPutResponse;
 import org.jspecify.annotations.Nullable;
 
 /// Handles RawPut, with or without a TTL.
-final class RawPut implements RequestHandler<RawPutRequest, RawPutResponse> {
+final class RawPut extends NamedHandler<RawPutRequest, RawPutResponse> {
   private final RawWriteExecutor writer;
 
   RawPut(RawWriteExecutor writer) {
+    super("raw_put", RawPutRequest::getContext);
     this.writer = writer;
-  }
-
-  @Override
-  public String name() {
-    return "raw_put";
-  }
-
-  @Override
-  public Context context(RawPutRequest request) {
-    return request.getContext();
   }
 
   @Override

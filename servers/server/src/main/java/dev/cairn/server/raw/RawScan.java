@@ -4,35 +4,25 @@ import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.error.ErrorMapper;
+import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ReadExecutor;
-import dev.cairn.server.handler.RequestHandler;
 import dev.cairn.server.handler.ResponseCallback;
 import kvproto.errorpb.Error;
-import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RawScanRequest;
 import kvproto.kvrpcpb.RawScanResponse;
 
 /// Handles RawScan, forward or reverse, on one snapshot of one Region. Fewer pairs than the limit
 /// means that the range or the Region has ended, unless the response has `cairn_resume_after`.
-final class RawScan implements RequestHandler<RawScanRequest, RawScanResponse> {
+final class RawScan extends NamedHandler<RawScanRequest, RawScanResponse> {
   private final ReadExecutor readExecutor;
   private final RawRules rules;
   private final ExpiredPairRemover remover;
 
   RawScan(ReadExecutor readExecutor, RawRules rules, ExpiredPairRemover remover) {
+    super("raw_scan", RawScanRequest::getContext);
     this.remover = remover;
     this.readExecutor = readExecutor;
     this.rules = rules;
-  }
-
-  @Override
-  public String name() {
-    return "raw_scan";
-  }
-
-  @Override
-  public Context context(RawScanRequest request) {
-    return request.getContext();
   }
 
   @Override

@@ -1,29 +1,19 @@
 package dev.cairn.server.region;
 
-import dev.cairn.server.handler.RequestHandler;
+import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ResponseCallback;
-import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.GetHealthFeedbackRequest;
 import kvproto.kvrpcpb.GetHealthFeedbackResponse;
 
 /// Handles GetHealthFeedback. Clients poll a store that they found slow, and return to it once its
 /// slow score recovers.
 final class GetHealthFeedback
-    implements RequestHandler<GetHealthFeedbackRequest, GetHealthFeedbackResponse> {
+    extends NamedHandler<GetHealthFeedbackRequest, GetHealthFeedbackResponse> {
   private final HealthFeedbackSource feedback;
 
   GetHealthFeedback(HealthFeedbackSource feedback) {
+    super("get_health_feedback", GetHealthFeedbackRequest::getContext);
     this.feedback = feedback;
-  }
-
-  @Override
-  public String name() {
-    return "get_health_feedback";
-  }
-
-  @Override
-  public Context context(GetHealthFeedbackRequest request) {
-    return request.getContext();
   }
 
   @Override

@@ -8,7 +8,7 @@ import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.handler.RequestHandler;
+import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ResponseCallback;
 import dev.cairn.store.message.SplitOutcome;
 import java.util.List;
@@ -19,23 +19,14 @@ import kvproto.kvrpcpb.SplitRegionResponse;
 
 /// Handles SplitRegion. Raw keys are converted to their stored form and transactional keys are
 /// encoded. Keys may be unordered and repeated.
-final class SplitRegion implements RequestHandler<SplitRegionRequest, SplitRegionResponse> {
+final class SplitRegion extends NamedHandler<SplitRegionRequest, SplitRegionResponse> {
   private final RegionSplitter splitter;
   private final RawFormat format;
 
   SplitRegion(RegionSplitter splitter, RawFormat format) {
+    super("split_region", SplitRegionRequest::getContext);
     this.splitter = splitter;
     this.format = format;
-  }
-
-  @Override
-  public String name() {
-    return "split_region";
-  }
-
-  @Override
-  public Context context(SplitRegionRequest request) {
-    return request.getContext();
   }
 
   @Override

@@ -8,9 +8,8 @@ import dev.cairn.base.bytes.Printable;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.KeyPrefix;
-import dev.cairn.server.handler.RequestHandler;
+import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ResponseCallback;
-import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.UnsafeDestroyRangeRequest;
 import kvproto.kvrpcpb.UnsafeDestroyRangeResponse;
 import org.jspecify.annotations.Nullable;
@@ -22,23 +21,14 @@ import org.jspecify.annotations.Nullable;
 /// Keys are transactional and so stored encoded. To limit the damage of a client's mistake, both
 /// bounds are required, and in API V2 they must lie in one keyspace of one mode.
 final class UnsafeDestroyRange
-    implements RequestHandler<UnsafeDestroyRangeRequest, UnsafeDestroyRangeResponse> {
+    extends NamedHandler<UnsafeDestroyRangeRequest, UnsafeDestroyRangeResponse> {
   private final RangeDestroyer destroyer;
   private final RawFormat format;
 
   UnsafeDestroyRange(RangeDestroyer destroyer, RawFormat format) {
+    super("unsafe_destroy_range", UnsafeDestroyRangeRequest::getContext);
     this.destroyer = destroyer;
     this.format = format;
-  }
-
-  @Override
-  public String name() {
-    return "unsafe_destroy_range";
-  }
-
-  @Override
-  public Context context(UnsafeDestroyRangeRequest request) {
-    return request.getContext();
   }
 
   @Override

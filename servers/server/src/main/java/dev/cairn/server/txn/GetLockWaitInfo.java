@@ -2,29 +2,18 @@ package dev.cairn.server.txn;
 
 import dev.cairn.mvcc.TxnScheduler;
 import dev.cairn.mvcc.command.TxnProtoConverter;
-import dev.cairn.server.handler.RequestHandler;
+import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ResponseCallback;
-import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.GetLockWaitInfoRequest;
 import kvproto.kvrpcpb.GetLockWaitInfoResponse;
 
 /// Handles GetLockWaitInfo: lists the lock waits on this store.
-final class GetLockWaitInfo
-    implements RequestHandler<GetLockWaitInfoRequest, GetLockWaitInfoResponse> {
+final class GetLockWaitInfo extends NamedHandler<GetLockWaitInfoRequest, GetLockWaitInfoResponse> {
   private final TxnScheduler transactions;
 
   GetLockWaitInfo(TxnScheduler transactions) {
+    super("get_lock_wait_info", GetLockWaitInfoRequest::getContext);
     this.transactions = transactions;
-  }
-
-  @Override
-  public String name() {
-    return "get_lock_wait_info";
-  }
-
-  @Override
-  public Context context(GetLockWaitInfoRequest request) {
-    return request.getContext();
   }
 
   @Override

@@ -11,6 +11,7 @@ import dev.cairn.mvcc.read.GetResult;
 import dev.cairn.mvcc.read.PointGetter;
 import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.error.ErrorMapper;
+import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.RegionRequests;
 import dev.cairn.server.handler.RequestHandler;
@@ -25,10 +26,11 @@ import kvproto.kvrpcpb.KeyError;
 /// Handles KvBatchGet: reads keys of one Region at a timestamp, in request order. Keys without a
 /// value are omitted and locked keys carry an error. A read of the latest versions returns one
 /// consistent state or only an error, because a client that retried some keys would mix two states.
-final class KvBatchGet implements RequestHandler<BatchGetRequest, BatchGetResponse> {
+final class KvBatchGet extends NamedHandler<BatchGetRequest, BatchGetResponse> {
   private final TxnReadContext readContext;
 
   private KvBatchGet(TxnReadContext readContext) {
+    super("kv_batch_get", BatchGetRequest::getContext);
     this.readContext = readContext;
   }
 
@@ -37,16 +39,6 @@ final class KvBatchGet implements RequestHandler<BatchGetRequest, BatchGetRespon
         new KvBatchGet(readContext),
         (request, context) -> request.toBuilder().setContext(context).build(),
         BatchGetResponse::getRegionError);
-  }
-
-  @Override
-  public String name() {
-    return "kv_batch_get";
-  }
-
-  @Override
-  public Context context(BatchGetRequest request) {
-    return request.getContext();
   }
 
   @Override

@@ -8,35 +8,24 @@ import dev.cairn.mvcc.read.GetResult;
 import dev.cairn.mvcc.read.MvccReader;
 import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.error.ErrorMapper;
+import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.RegionRequests;
-import dev.cairn.server.handler.RequestHandler;
 import dev.cairn.server.handler.ResponseCallback;
 import java.util.List;
 import kvproto.errorpb.Error;
 import kvproto.kvrpcpb.BufferBatchGetRequest;
 import kvproto.kvrpcpb.BufferBatchGetResponse;
-import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.KeyError;
 
 /// Handles KvBufferBatchGet, by which a pipelined transaction reads its own flushed writes. Keys
 /// that it has not written are omitted, and keys that it has deleted have an empty value.
-final class KvBufferBatchGet
-    implements RequestHandler<BufferBatchGetRequest, BufferBatchGetResponse> {
+final class KvBufferBatchGet extends NamedHandler<BufferBatchGetRequest, BufferBatchGetResponse> {
   private final TxnReadContext readContext;
 
   KvBufferBatchGet(TxnReadContext readContext) {
+    super("kv_buffer_batch_get", BufferBatchGetRequest::getContext);
     this.readContext = readContext;
-  }
-
-  @Override
-  public String name() {
-    return "kv_buffer_batch_get";
-  }
-
-  @Override
-  public Context context(BufferBatchGetRequest request) {
-    return request.getContext();
   }
 
   @Override

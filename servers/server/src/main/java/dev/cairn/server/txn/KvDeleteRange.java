@@ -8,19 +8,18 @@ import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.error.ErrorMapper;
+import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.RegionRequests;
-import dev.cairn.server.handler.RequestHandler;
 import dev.cairn.server.handler.ResponseCallback;
 import java.util.ArrayList;
 import java.util.List;
-import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.DeleteRangeRequest;
 import kvproto.kvrpcpb.DeleteRangeResponse;
 import org.jspecify.annotations.Nullable;
 
 /// Handles KvDeleteRange: atomically deletes all values, versions and locks in a range of one
 /// Region. The range must be out of use, because readers at older timestamps lose its data too.
-final class KvDeleteRange implements RequestHandler<DeleteRangeRequest, DeleteRangeResponse> {
+final class KvDeleteRange extends NamedHandler<DeleteRangeRequest, DeleteRangeResponse> {
   private static final List<ColumnFamily> FAMILIES =
       List.of(ColumnFamily.LOCK, ColumnFamily.WRITE, ColumnFamily.DEFAULT);
 
@@ -29,19 +28,10 @@ final class KvDeleteRange implements RequestHandler<DeleteRangeRequest, DeleteRa
   private final TxnRules rules;
 
   KvDeleteRange(ReplicatedKv kv, MemoryQuota quota, TxnRules rules) {
+    super("kv_delete_range", DeleteRangeRequest::getContext);
     this.kv = kv;
     this.quota = quota;
     this.rules = rules;
-  }
-
-  @Override
-  public String name() {
-    return "kv_delete_range";
-  }
-
-  @Override
-  public Context context(DeleteRangeRequest request) {
-    return request.getContext();
   }
 
   @Override

@@ -13,23 +13,24 @@ import dev.cairn.mvcc.read.PointGetter;
 import dev.cairn.mvcc.record.RecordException;
 import dev.cairn.mvcc.replica.ReplicaReadLockChecker;
 import dev.cairn.server.error.ErrorMapper;
+import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.RegionRequests;
 import dev.cairn.server.handler.RequestHandler;
 import dev.cairn.server.handler.ResponseCallback;
 import java.util.List;
-import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.GetRequest;
 import kvproto.kvrpcpb.GetResponse;
 import kvproto.kvrpcpb.KeyError;
 
 /// Handles KvGet. A block cache hit is served on the thread that received the request.
-final class KvGet implements RequestHandler<GetRequest, GetResponse> {
+final class KvGet extends NamedHandler<GetRequest, GetResponse> {
   private static final GetResponse NOT_FOUND = GetResponse.newBuilder().setNotFound(true).build();
 
   private final TxnReadContext readContext;
 
   private KvGet(TxnReadContext readContext) {
+    super("kv_get", GetRequest::getContext);
     this.readContext = readContext;
   }
 
@@ -38,16 +39,6 @@ final class KvGet implements RequestHandler<GetRequest, GetResponse> {
         new KvGet(readContext),
         (request, context) -> request.toBuilder().setContext(context).build(),
         GetResponse::getRegionError);
-  }
-
-  @Override
-  public String name() {
-    return "kv_get";
-  }
-
-  @Override
-  public Context context(GetRequest request) {
-    return request.getContext();
   }
 
   @Override

@@ -13,6 +13,7 @@ import dev.cairn.mvcc.read.MvccReadOptions;
 import dev.cairn.mvcc.read.MvccScanner;
 import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.error.ErrorMapper;
+import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.RegionRequests;
 import dev.cairn.server.handler.RequestHandler;
 import dev.cairn.server.handler.ResponseCallback;
@@ -28,10 +29,11 @@ import org.jspecify.annotations.Nullable;
 /// Handles KvScan, forward or reverse, on one Region at a timestamp. A locked key yields an error
 /// in place of its pair; in a scan of the latest versions that error is the whole response, as in
 /// [KvBatchGet]. Fewer pairs than the limit means that the range or the Region has ended.
-final class KvScan implements RequestHandler<ScanRequest, ScanResponse> {
+final class KvScan extends NamedHandler<ScanRequest, ScanResponse> {
   private final TxnReadContext readContext;
 
   private KvScan(TxnReadContext readContext) {
+    super("kv_scan", ScanRequest::getContext);
     this.readContext = readContext;
   }
 
@@ -40,16 +42,6 @@ final class KvScan implements RequestHandler<ScanRequest, ScanResponse> {
         new KvScan(readContext),
         (request, context) -> request.toBuilder().setContext(context).build(),
         ScanResponse::getRegionError);
-  }
-
-  @Override
-  public String name() {
-    return "kv_scan";
-  }
-
-  @Override
-  public Context context(ScanRequest request) {
-    return request.getContext();
   }
 
   @Override

@@ -13,38 +13,28 @@ import dev.cairn.mvcc.read.LockScan;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.handler.RequestHandler;
+import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ResponseCallback;
 import dev.cairn.server.handler.ScanRange;
 import java.util.NavigableMap;
 import kvproto.errorpb.Error;
 import kvproto.kvrpcpb.APIVersion;
-import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.ScanLockRequest;
 import kvproto.kvrpcpb.ScanLockResponse;
 
 /// Handles KvScanLock: lists, in key order, the locks in a range of one Region with a start ts up
 /// to `max_version`. GC calls it before advancing the safe point.
-final class KvScanLock implements RequestHandler<ScanLockRequest, ScanLockResponse> {
+final class KvScanLock extends NamedHandler<ScanLockRequest, ScanLockResponse> {
   private static final long MEMORY_BYTES = 512;
 
   private final TxnReadContext readContext;
   private final PessimisticLockTable pessimistic;
 
   KvScanLock(TxnReadContext readContext, PessimisticLockTable pessimistic) {
+    super("kv_scan_lock", ScanLockRequest::getContext);
     this.readContext = readContext;
     this.pessimistic = pessimistic;
-  }
-
-  @Override
-  public String name() {
-    return "kv_scan_lock";
-  }
-
-  @Override
-  public Context context(ScanLockRequest request) {
-    return request.getContext();
   }
 
   @Override

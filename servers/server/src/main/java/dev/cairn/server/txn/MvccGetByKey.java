@@ -5,32 +5,22 @@ import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.error.ErrorMapper;
+import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.RegionRequests;
-import dev.cairn.server.handler.RequestHandler;
 import dev.cairn.server.handler.ResponseCallback;
 import java.util.List;
 import kvproto.errorpb.Error;
-import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.MvccGetByKeyRequest;
 import kvproto.kvrpcpb.MvccGetByKeyResponse;
 
 /// Handles MvccGetByKey: returns the lock and all versions of a key.
-final class MvccGetByKey implements RequestHandler<MvccGetByKeyRequest, MvccGetByKeyResponse> {
+final class MvccGetByKey extends NamedHandler<MvccGetByKeyRequest, MvccGetByKeyResponse> {
   private final TxnReadContext readContext;
 
   MvccGetByKey(TxnReadContext readContext) {
+    super("mvcc_get_by_key", MvccGetByKeyRequest::getContext);
     this.readContext = readContext;
-  }
-
-  @Override
-  public String name() {
-    return "mvcc_get_by_key";
-  }
-
-  @Override
-  public Context context(MvccGetByKeyRequest request) {
-    return request.getContext();
   }
 
   @Override

@@ -10,12 +10,11 @@ import dev.cairn.mvcc.read.TxnCursor;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.WriteRecord;
 import dev.cairn.server.admission.MemoryPermit;
-import dev.cairn.server.handler.RequestHandler;
+import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ResponseCallback;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import kvproto.errorpb.Error;
-import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.MvccGetByStartTsRequest;
 import kvproto.kvrpcpb.MvccGetByStartTsResponse;
@@ -24,21 +23,12 @@ import org.jspecify.annotations.Nullable;
 /// Handles MvccGetByStartTs: returns the first key of a Region that a transaction locked or wrote,
 /// with its lock and versions. May scan the whole Region.
 final class MvccGetByStartTs
-    implements RequestHandler<MvccGetByStartTsRequest, MvccGetByStartTsResponse> {
+    extends NamedHandler<MvccGetByStartTsRequest, MvccGetByStartTsResponse> {
   private final TxnReadContext readContext;
 
   MvccGetByStartTs(TxnReadContext readContext) {
+    super("mvcc_get_by_start_ts", MvccGetByStartTsRequest::getContext);
     this.readContext = readContext;
-  }
-
-  @Override
-  public String name() {
-    return "mvcc_get_by_start_ts";
-  }
-
-  @Override
-  public Context context(MvccGetByStartTsRequest request) {
-    return request.getContext();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.cairn.server.txn;
 
+import dev.cairn.server.handler.ForwardingHandler;
 import dev.cairn.server.handler.RequestHandler;
 import dev.cairn.server.handler.ResponseCallback;
 import java.util.function.BiFunction;
@@ -18,17 +19,7 @@ public record StaleReadFallback<Q, R>(
     RequestHandler<Q, R> delegate,
     BiFunction<Q, Context, Q> withContext,
     Function<R, Error> regionErrorOf)
-    implements RequestHandler<Q, R> {
-  @Override
-  public String name() {
-    return delegate.name();
-  }
-
-  @Override
-  public Context context(Q request) {
-    return delegate.context(request);
-  }
-
+    implements ForwardingHandler<Q, R> {
   @Override
   public void handle(Q request, ResponseCallback<R> callback) {
     var context = delegate.context(request);

@@ -4,6 +4,7 @@ import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.mvcc.TxnScheduler;
 import dev.cairn.server.error.ErrorMapper;
+import dev.cairn.server.handler.ForwardingHandler;
 import dev.cairn.server.handler.RequestHandler;
 import dev.cairn.server.handler.ResponseCallback;
 import java.time.Duration;
@@ -67,17 +68,7 @@ public final class StatusQueries {
 
   /// Adapts the responses of `delegate` to queries.
   record PrimaryHandler(RequestHandler<CheckTxnStatusRequest, CheckTxnStatusResponse> delegate)
-      implements RequestHandler<CheckTxnStatusRequest, CheckTxnStatusResponse> {
-    @Override
-    public String name() {
-      return delegate.name();
-    }
-
-    @Override
-    public Context context(CheckTxnStatusRequest request) {
-      return delegate.context(request);
-    }
-
+      implements ForwardingHandler<CheckTxnStatusRequest, CheckTxnStatusResponse> {
     @Override
     public void handle(
         CheckTxnStatusRequest request, ResponseCallback<CheckTxnStatusResponse> callback) {
@@ -123,19 +114,9 @@ public final class StatusQueries {
   record SecondaryHandler(
       RequestHandler<CheckSecondaryLocksRequest, CheckSecondaryLocksResponse> delegate,
       TxnScheduler scheduler)
-      implements RequestHandler<CheckSecondaryLocksRequest, CheckSecondaryLocksResponse> {
+      implements ForwardingHandler<CheckSecondaryLocksRequest, CheckSecondaryLocksResponse> {
     private static final String UNDECIDED =
         "an async commit transaction is undecided, and only a client with write access can end it";
-
-    @Override
-    public String name() {
-      return delegate.name();
-    }
-
-    @Override
-    public Context context(CheckSecondaryLocksRequest request) {
-      return delegate.context(request);
-    }
 
     @Override
     public void handle(

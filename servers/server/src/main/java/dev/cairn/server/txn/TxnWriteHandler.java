@@ -9,8 +9,8 @@ import dev.cairn.mvcc.command.Flush;
 import dev.cairn.mvcc.command.KeyErrors;
 import dev.cairn.mvcc.command.Prewrite;
 import dev.cairn.server.error.ErrorMapper;
+import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.RegionRequests;
-import dev.cairn.server.handler.RequestHandler;
 import dev.cairn.server.handler.ResponseCallback;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -19,10 +19,8 @@ import kvproto.kvrpcpb.Context;
 import org.jspecify.annotations.Nullable;
 
 /// Handles any transactional write request by running its [Command] on the scheduler.
-final class TxnWriteHandler<Q extends MessageLite, R> implements RequestHandler<Q, R> {
+final class TxnWriteHandler<Q extends MessageLite, R> extends NamedHandler<Q, R> {
   private final TxnWriteAdmission writer;
-  private final String name;
-  private final Function<Q, Context> context;
   private final Function<Q, Command<R>> command;
   private final Function<Error, R> regionErrorResponse;
   private final @Nullable WholeRegionCommand<Q, R> wholeRegion;
@@ -55,22 +53,11 @@ final class TxnWriteHandler<Q extends MessageLite, R> implements RequestHandler<
       Function<Q, Command<R>> command,
       Function<Error, R> regionErrorResponse,
       @Nullable WholeRegionCommand<Q, R> wholeRegion) {
+    super(name, context);
     this.writer = writer;
-    this.name = name;
-    this.context = context;
     this.command = command;
     this.regionErrorResponse = regionErrorResponse;
     this.wholeRegion = wholeRegion;
-  }
-
-  @Override
-  public String name() {
-    return name;
-  }
-
-  @Override
-  public Context context(Q request) {
-    return context.apply(request);
   }
 
   private static boolean createsLocks(Command<?> command) {
@@ -82,11 +69,11 @@ final class TxnWriteHandler<Q extends MessageLite, R> implements RequestHandler<
   @Override
   public void handle(Q request, ResponseCallback<R> callback) {
     var txnCommand = command.apply(request);
-    var requestContext = context.apply(request);
+    var requestContext = context(request);
     String invalid =
         createsLocks(txnCommand)
-            ? writer.rules().validateWrites(name, requestContext, txnCommand.keys())
-            : writer.rules().validateLockedKeys(name, requestContext, txnCommand.keys());
+            ? writer.rules().validateWrites(name(), requestContext, txnCommand.keys())
+            : writer.rules().validateLockedKeys(name(), requestContext, txnCommand.keys());
     invalid = invalid != null ? invalid : UnsupportedFields.check(request);
     if (invalid != null) {
       callback.send(txnCommand.errorResponse(KeyErrors.abort(invalid)));

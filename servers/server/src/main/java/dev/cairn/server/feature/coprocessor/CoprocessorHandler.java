@@ -2,6 +2,7 @@ package dev.cairn.server.feature.coprocessor;
 
 import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.RequestHandler;
 import dev.cairn.server.handler.ResponseCallback;
@@ -16,12 +17,13 @@ import kvproto.kvrpcpb.Context;
 
 /// Handles Coprocessor requests, with the checks of any other transactional read. The tasks for
 /// other Regions that a request may carry get no response, so TiDB sends each on its own.
-final class CoprocessorHandler implements RequestHandler<Request, Response> {
+final class CoprocessorHandler extends NamedHandler<Request, Response> {
   private static final String NAME = "coprocessor";
 
   private final CoprocessorRun.Services services;
 
   private CoprocessorHandler(CoprocessorRun.Services services) {
+    super(NAME, Request::getContext);
     this.services = services;
   }
 
@@ -30,16 +32,6 @@ final class CoprocessorHandler implements RequestHandler<Request, Response> {
         new CoprocessorHandler(services),
         (request, context) -> request.toBuilder().setContext(context).build(),
         Response::getRegionError);
-  }
-
-  @Override
-  public String name() {
-    return NAME;
-  }
-
-  @Override
-  public Context context(Request request) {
-    return request.getContext();
   }
 
   @Override
