@@ -40,36 +40,6 @@ public record ClusterTopology(
   /// A Raft log size limit that is never reached.
   public static final long RAFT_LOG_LARGE = 1L << 30;
 
-  public ClusterTopology withRaftLogBytesMax(long bytes) {
-    return new ClusterTopology(
-        pds,
-        stores,
-        regions,
-        replicas,
-        tick,
-        preVote,
-        logTrimEntries,
-        bytes,
-        flushBytes,
-        storeDownTime,
-        merges);
-  }
-
-  public ClusterTopology withPds(int number) {
-    return new ClusterTopology(
-        number,
-        stores,
-        regions,
-        replicas,
-        tick,
-        preVote,
-        logTrimEntries,
-        raftLogBytesMax,
-        flushBytes,
-        storeDownTime,
-        merges);
-  }
-
   /// A cluster of this size with default settings.
   public static ClusterTopology withDefaults(int stores, int regions) {
     return new ClusterTopology(

@@ -4,6 +4,7 @@ import dev.cairn.backup.log.LogTask;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Disk;
 import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.MemoryDisk;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.tso.Timestamps;
@@ -94,7 +95,7 @@ public final class PdNode implements RaftEndpoint {
   }
 
   private static MemoryEngine emptyEngine() {
-    return new MemoryEngine(new NoDisk(), new MemoryOptions(false, FLUSH_BYTES));
+    return new MemoryEngine(new MemoryDisk(), new MemoryOptions(false, FLUSH_BYTES));
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.cairn.sim.node;
 import dev.cairn.backup.log.LogBackupLimits;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.MemoryStorage;
+import dev.cairn.base.env.MemoryDisk;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.memory.MemoryEngine;
 import dev.cairn.engine.memory.MemoryOptions;
@@ -45,7 +46,7 @@ public final class SimBackup {
 
   /// An empty engine for a restore.
   public Engine newScratchEngine() {
-    return new MemoryEngine(new NoDisk(), new MemoryOptions(false, 0));
+    return new MemoryEngine(new MemoryDisk(), new MemoryOptions(false, 0));
   }
 
   /// Ends the failures of external storage. It stays slow.

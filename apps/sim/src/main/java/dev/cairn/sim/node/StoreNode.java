@@ -3,6 +3,7 @@ package dev.cairn.sim.node;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.MemoryDisk;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.cdc.FeedLimits;
 import dev.cairn.cdc.FeedWorker;
@@ -92,7 +93,7 @@ public final class StoreNode implements RaftEndpoint {
 
   private MemoryEngine emptyEngine() {
     return new MemoryEngine(
-        new NoDisk(), new MemoryOptions(false, cluster.topology().flushBytes()));
+        new MemoryDisk(), new MemoryOptions(false, cluster.topology().flushBytes()));
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.cairn.sim.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.sim.history.RegisterCall;
 import dev.cairn.sim.history.RegisterOutcome;
 import dev.cairn.sim.node.ClusterTopology;
@@ -12,6 +13,7 @@ import dev.cairn.sim.runtime.SimProcess;
 import dev.cairn.sim.runtime.World;
 import dev.cairn.sim.trace.Trace;
 import dev.cairn.sim.workload.SimRawClient;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
@@ -65,7 +67,8 @@ final class LongLogTest {
             world,
             new Trace(world::now, null),
             new SeededRandom(7),
-            ClusterTopology.withDefaults(3, REGIONS).withRaftLogBytesMax(limit),
+            ConfigRecords.copy(
+                ClusterTopology.withDefaults(3, REGIONS), Map.of("raftLogBytesMax", limit)),
             Mutant.NONE,
             1);
     cluster.start();

@@ -2,6 +2,7 @@ package dev.cairn.sim.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.sim.node.ClusterTopology;
 import dev.cairn.sim.node.Mutant;
 import dev.cairn.sim.node.PdNode;
@@ -11,6 +12,7 @@ import dev.cairn.sim.runtime.SeededRandom;
 import dev.cairn.sim.runtime.World;
 import dev.cairn.sim.trace.Trace;
 import java.util.ArrayList;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -28,7 +30,7 @@ final class PdMembersTest {
           world,
           new Trace(world::now, null),
           new SeededRandom(7),
-          ClusterTopology.withDefaults(3, 1).withPds(3),
+          ConfigRecords.copy(ClusterTopology.withDefaults(3, 1), Map.of("pds", 3)),
           Mutant.NONE,
           1);
 
