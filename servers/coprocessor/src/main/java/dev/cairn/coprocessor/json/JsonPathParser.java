@@ -9,6 +9,7 @@ import dev.cairn.coprocessor.json.JsonPath.Element;
 import dev.cairn.coprocessor.json.JsonPath.Leg;
 import dev.cairn.coprocessor.json.JsonPath.Member;
 import dev.cairn.coprocessor.json.JsonPath.Range;
+import dev.cairn.coprocessor.number.Spaces;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 
@@ -79,7 +80,7 @@ final class JsonPathParser {
       }
       return new Member(unquote(text.substring(start, position)));
     }
-    while (peek() != END && !isSpace(peek()) && ".[*".indexOf(peek()) < 0) {
+    while (peek() != END && !Spaces.isUnicode(peek()) && ".[*".indexOf(peek()) < 0) {
       position++;
     }
     var name = unquote('"' + text.substring(start, position) + '"');
@@ -161,14 +162,10 @@ final class JsonPathParser {
   /// Returns whether there was any.
   private boolean skipSpace() {
     int start = position;
-    while (isSpace(peek())) {
+    while (Spaces.isUnicode(peek())) {
       position++;
     }
     return position > start;
-  }
-
-  private static boolean isSpace(int c) {
-    return (c >= '\t' && c <= '\r') || c == 0x85 || Character.isSpaceChar(c);
   }
 
   private static boolean isDigit(int c) {

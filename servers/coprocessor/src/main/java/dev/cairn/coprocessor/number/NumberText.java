@@ -119,22 +119,7 @@ public final class NumberText {
 
   /// The text without Unicode white space at either end.
   public static String trim(byte[] bytes) {
-    var text = new String(bytes, StandardCharsets.UTF_8);
-    int start = 0;
-    int end = text.length();
-    while (start < end && isSpace(text.charAt(start))) {
-      start++;
-    }
-    while (end > start && isSpace(text.charAt(end - 1))) {
-      end--;
-    }
-    return text.substring(start, end);
-  }
-
-  private static boolean isSpace(char character) {
-    return (character >= '\t' && character <= '\r')
-        || character == 0x85
-        || Character.isSpaceChar(character);
+    return Spaces.trim(new String(bytes, StandardCharsets.UTF_8));
   }
 
   private static boolean has(String text, int index, String characters) {

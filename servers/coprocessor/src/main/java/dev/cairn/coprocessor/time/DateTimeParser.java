@@ -1,6 +1,7 @@
 package dev.cairn.coprocessor.time;
 
 import dev.cairn.coprocessor.context.EvalContext;
+import dev.cairn.coprocessor.number.Spaces;
 import dev.cairn.coprocessor.type.TypeCode;
 import java.time.Instant;
 import java.time.ZoneId;

@@ -1,5 +1,6 @@
 package dev.cairn.coprocessor.time;
 
+import dev.cairn.coprocessor.number.Spaces;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;

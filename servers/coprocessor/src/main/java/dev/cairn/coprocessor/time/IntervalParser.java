@@ -2,6 +2,7 @@ package dev.cairn.coprocessor.time;
 
 import dev.cairn.coprocessor.context.EvalContext;
 import dev.cairn.coprocessor.context.SqlException;
+import dev.cairn.coprocessor.number.Spaces;
 import java.util.ArrayList;
 import org.jspecify.annotations.Nullable;
 

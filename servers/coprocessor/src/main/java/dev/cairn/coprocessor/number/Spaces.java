@@ -1,15 +1,15 @@
-package dev.cairn.coprocessor.time;
+package dev.cairn.coprocessor.number;
 
 /// White space around and within dates, times and intervals.
-final class Spaces {
+public final class Spaces {
   private Spaces() {}
 
-  static boolean isAscii(char c) {
+  public static boolean isAscii(int c) {
     return c == ' ' || (c >= '\t' && c <= '\r');
   }
 
   /// Removes Unicode's white space, which differs from that of [String#strip], from both ends.
-  static String trim(String text) {
+  public static String trim(String text) {
     int start = 0;
     int end = text.length();
     while (start < end && isUnicode(text.charAt(start))) {
@@ -21,7 +21,7 @@ final class Spaces {
     return text.substring(start, end);
   }
 
-  private static boolean isUnicode(char c) {
+  public static boolean isUnicode(int c) {
     return isAscii(c) || c == 0x85 || Character.isSpaceChar(c);
   }
 }
