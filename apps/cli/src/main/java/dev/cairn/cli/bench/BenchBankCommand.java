@@ -1,6 +1,5 @@
 package dev.cairn.cli.bench;
 
-import dev.cairn.base.config.DurationText;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
@@ -10,7 +9,6 @@ import dev.cairn.client.internal.DefaultKeyspace;
 import dev.cairn.client.internal.RemoteTxnCluster;
 import dev.cairn.client.txn.TxnConfig;
 import dev.cairn.tools.bench.BankBenchmark;
-import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -75,12 +73,7 @@ public final class BenchBankCommand extends CliCommand {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID, "--callers must be at least 1 and --accounts at least 2");
     }
-    Duration time;
-    try {
-      time = DurationText.parse(duration);
-    } catch (IllegalArgumentException e) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(e.getMessage()), e);
-    }
+    var time = BenchOptions.duration(duration);
     var config = TxnConfig.DEFAULT.withTimeout(flags.timeout());
     try (var cluster = flags.connectForLoad();
         var transport = new RemoteTxnCluster(cluster)) {

@@ -1,9 +1,6 @@
 package dev.cairn.cli.bench;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import dev.cairn.base.config.DurationText;
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
@@ -14,7 +11,6 @@ import dev.cairn.tools.bench.LatencyRecorder;
 import dev.cairn.tools.bench.OperationStats;
 import dev.cairn.tools.bench.PdWorkload;
 import dev.cairn.tools.bench.ProgressTicker;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -88,14 +84,8 @@ public final class BenchPdCommand extends CliCommand {
   @Override
   public Integer call() throws InterruptedException {
     flags.ignoreSavedContext();
-    FakeTopology simulated;
-    Duration measured;
-    try {
-      simulated = new FakeTopology(regions, stores);
-      measured = DurationText.parse(duration);
-    } catch (IllegalArgumentException e) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(e.getMessage()), e);
-    }
+    var simulated = BenchOptions.valid(() -> new FakeTopology(regions, stores));
+    var measured = BenchOptions.duration(duration);
     try (var load = new PdWorkload(flags.address(), simulated);
         var pages = dashboard ? new DashboardBenchmark(flags.address()) : null) {
       long startNanos = System.nanoTime();

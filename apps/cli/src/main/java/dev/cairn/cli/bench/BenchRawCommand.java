@@ -1,6 +1,5 @@
 package dev.cairn.cli.bench;
 
-import dev.cairn.base.config.DurationText;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
@@ -161,18 +160,14 @@ public final class BenchRawCommand extends CliCommand {
 
   @Override
   public Integer call() throws InterruptedException {
-    RawWorkloadSpec workload;
-    Duration measured;
-    Duration warmUpTime;
-    OpenLoopDriver.Pace pace;
-    try {
-      workload = new RawWorkloadSpec(keys, keySize, valueSize, gets);
-      measured = DurationText.parse(duration);
-      warmUpTime = DurationText.parse(warmUp);
-      pace = rate == null ? null : new OpenLoopDriver.Pace(rate, flags.timeout());
-    } catch (IllegalArgumentException e) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(e.getMessage()), e);
-    }
+    var workload = BenchOptions.valid(() -> new RawWorkloadSpec(keys, keySize, valueSize, gets));
+    var measured = BenchOptions.duration(duration);
+    var warmUpTime = BenchOptions.duration(warmUp);
+    Integer perSecond = rate;
+    var pace =
+        perSecond == null
+            ? null
+            : BenchOptions.valid(() -> new OpenLoopDriver.Pace(perSecond, flags.timeout()));
     if (fillBatch != null) {
       return fill(workload, fillBatch);
     }

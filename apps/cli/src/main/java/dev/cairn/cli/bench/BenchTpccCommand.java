@@ -96,12 +96,7 @@ public final class BenchTpccCommand extends CliCommand {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID, "--prepare-only and --no-prepare cannot be combined");
     }
-    Duration time;
-    try {
-      time = DurationText.parse(duration);
-    } catch (IllegalArgumentException e) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(e.getMessage()), e);
-    }
+    var time = BenchOptions.duration(duration);
     try (var cluster = flags.connectForLoad();
         var transport = new RemoteTxnCluster(cluster)) {
       var client =

@@ -1,16 +1,12 @@
 package dev.cairn.cli.bench;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import dev.cairn.base.config.DurationText;
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.tools.bench.OperationStats;
 import dev.cairn.tools.bench.TsoBenchmark;
 import dev.cairn.tools.bench.TsoBenchmark.RequestLayout;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine.Command;
@@ -75,16 +71,9 @@ public final class BenchTsoCommand extends CliCommand {
 
   @Override
   public Integer call() throws InterruptedException {
-    RequestLayout shape;
-    Duration warmUpTime;
-    Duration measured;
-    try {
-      shape = RequestLayout.of(callers, streams, requests);
-      warmUpTime = DurationText.parse(warmUp);
-      measured = DurationText.parse(duration);
-    } catch (IllegalArgumentException e) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(e.getMessage()), e);
-    }
+    var shape = BenchOptions.valid(() -> RequestLayout.of(callers, streams, requests));
+    var warmUpTime = BenchOptions.duration(warmUp);
+    var measured = BenchOptions.duration(duration);
     var stats =
         new TsoBenchmark(flags.address(), shape, quiet ? _ -> {} : this::note)
             .run(warmUpTime, measured);

@@ -96,12 +96,9 @@ public final class BenchTxnCommand extends CliCommand {
             "'%s' is not one of %s".formatted(kind, String.join(", ", TxnBenchmark.KINDS)));
       }
     }
-    TxnBenchmark.Times times;
-    try {
-      times = new TxnBenchmark.Times(DurationText.parse(warmUp), DurationText.parse(duration));
-    } catch (IllegalArgumentException e) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, String.valueOf(e.getMessage()), e);
-    }
+    var times =
+        BenchOptions.valid(
+            () -> new TxnBenchmark.Times(DurationText.parse(warmUp), DurationText.parse(duration)));
     try (var cluster = flags.connectForLoad();
         var transport = new RemoteTxnCluster(cluster)) {
       var keyspace = DefaultKeyspace.of(cluster);
