@@ -110,7 +110,9 @@ final class RestoreCommandTest {
         segments.add(new Segment(range, POSITION, rawPairs, List.of(file)));
       }
       JsonFile.write(
-          storage, FullManifest.NAME, new FullManifest(7, format, ts, ts + 1, keyspaces, segments));
+          storage,
+          FullManifest.NAME,
+          new FullManifest(7, format, ts, ts + 1, keyspaces, segments, List.of()));
     }
     return path;
   }

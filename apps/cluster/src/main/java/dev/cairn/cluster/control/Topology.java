@@ -107,15 +107,6 @@ public record Topology(
         "the roles of 'cairn' and 'admin' cannot be changed");
   }
 
-  /// Without encryption at rest.
-  public Topology(
-      Map<Server, Map<String, String>> settings,
-      TomlTable roles,
-      Map<String, String> backup,
-      @Nullable CertificateDirectory certificates) {
-    this(settings, roles, backup, certificates, Encryption.NONE, List.of(), "");
-  }
-
   public Topology withEncryption(Encryption other) {
     return new Topology(settings, roles, backup, certificates, other, httpNames, leaderZone);
   }

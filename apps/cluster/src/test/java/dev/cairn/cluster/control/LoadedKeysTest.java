@@ -52,7 +52,9 @@ final class LoadedKeysTest {
     }
     certificates = new CertificateDirectory(directory);
     certificates.createAuthority(CertificateDirectory.CA_VALIDITY);
-    topology = new Topology(settings, Toml.parse(""), Map.of(), certificates);
+    topology =
+        new Topology(
+            settings, Toml.parse(""), Map.of(), certificates, Encryption.NONE, List.of(), "");
     topology.prepareCredentials();
   }
 

@@ -42,7 +42,7 @@ final class LocationsTest {
             .toList();
     pd.changes.clear();
     new Locations(
-            new Topology(settings, Toml.parse(""), Map.of(), null),
+            new Topology(settings, Toml.parse(""), Map.of(), null, Encryption.NONE, List.of(), ""),
             server -> Map.of("host", server.address().host()),
             pd.client)
         .differences(new ClusterState("", registered, 0, 0, List.of()))

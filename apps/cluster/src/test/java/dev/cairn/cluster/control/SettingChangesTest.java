@@ -119,7 +119,9 @@ final class SettingChangesTest {
   }
 
   private ServerSettings settings() {
-    return new ServerSettings(new Topology(wanted, Toml.parse(""), Map.of(), null), installed);
+    return new ServerSettings(
+        new Topology(wanted, Toml.parse(""), Map.of(), null, Encryption.NONE, List.of(), ""),
+        installed);
   }
 
   private Observation observe() {

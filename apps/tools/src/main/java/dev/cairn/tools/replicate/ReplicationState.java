@@ -51,18 +51,6 @@ record ReplicationState(
           "cairn-replication ([12]) ([-0-9a-f]+) ([1-9][0-9]{0,17}|[1-8][0-9]{18}) (?:complete|copying:((?:[0-9a-f]{2})*+))(?:( gap)|\n([^\n]++)(?:\n(.*+))?)?",
           Pattern.DOTALL);
 
-  /// A state without raw keys.
-  ReplicationState(
-      String primary,
-      long checkpoint,
-      @Nullable Key nextKey,
-      @Nullable ByteString userValue,
-      @Nullable String gap,
-      @Nullable String difference,
-      @Nullable Heartbeat heartbeat) {
-    this(primary, checkpoint, nextKey, userValue, gap, difference, heartbeat, Coverage.NONE);
-  }
-
   /// Tells a state, of any version, from a user's value.
   static boolean isState(ByteString value) {
     return value.startsWith(MARK);

@@ -24,7 +24,7 @@ final class ReplicationStateTest {
   void anyTextAndAnyUserValueAreReadBack() {
     var text = "\"line\"\n\u00e9\u0085";
     var beat = new Heartbeat(1L << 60, 3, text, true);
-    var state = new ReplicationState("7", 9, Key.EMPTY, null, text, text, beat);
+    var state = new ReplicationState("7", 9, Key.EMPTY, null, text, text, beat, Coverage.NONE);
     assertThat(ReplicationState.decode(state.encode())).isEqualTo(state);
     var withRawKeys =
         state.withCoverage(Coverage.followedUpTo(1L << 60).withCaveats(List.of(text)));

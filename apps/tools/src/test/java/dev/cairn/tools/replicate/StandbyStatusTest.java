@@ -18,7 +18,8 @@ final class StandbyStatusTest {
 
   private static ReplicationState state(long primaryTs, long lagSeconds, String obstacle) {
     var beat = new Heartbeat(primaryTs, WRITTEN, obstacle, false);
-    return new ReplicationState("7", primaryTs - seconds(lagSeconds), null, null, null, null, beat);
+    return new ReplicationState(
+        "7", primaryTs - seconds(lagSeconds), null, null, null, null, beat, Coverage.NONE);
   }
 
   @ParameterizedTest
@@ -56,7 +57,7 @@ final class StandbyStatusTest {
             "the replicator has failed: x",
             good.withHeartbeat(new Heartbeat(WRITTEN, WRITTEN, "x", true)),
             "no replicator is known to run",
-            new ReplicationState("7", WRITTEN, null, null, null, null, null))
+            new ReplicationState("7", WRITTEN, null, null, null, null, null, Coverage.NONE))
         .forEach((start, state) -> {
           var status = new StandbyStatus(state, WRITTEN);
           assertThat(status.describe()).startsWith(start);

@@ -41,17 +41,6 @@ public record FullManifest(
   private static final Pattern DATA_FILE =
       Pattern.compile(DATA_DIRECTORY + "\\d+/\\d+-\\p{XDigit}{16}-\\d+");
 
-  /// A manifest without parts.
-  public FullManifest(
-      long clusterId,
-      RawFormat rawFormat,
-      long backupTs,
-      long finishedTs,
-      List<Keyspace> keyspaces,
-      List<Segment> segments) {
-    this(clusterId, rawFormat, backupTs, finishedTs, keyspaces, segments, List.of());
-  }
-
   /// A range that was read from one snapshot of one Region.
   ///
   /// @param position that of the snapshot

@@ -50,7 +50,7 @@ final class JsonFileTest {
     var keyspace = new FullManifest.Keyspace(4, "k", "ENABLED", Map.of("a", "b"));
     var segment = new FullManifest.Segment(RANGE, POSITION, 5, FILES);
     assertFormat(
-        new FullManifest(1, RawFormat.V2, 2, 3, List.of(keyspace), List.of(segment)),
+        new FullManifest(1, RawFormat.V2, 2, 3, List.of(keyspace), List.of(segment), List.of()),
         """
         {'clusterId':1,'rawFormat':'V2','backupTs':2,'finishedTs':3,
          'keyspaces':[{'id':4,'name':'k','state':'ENABLED','config':{'a':'b'}}],

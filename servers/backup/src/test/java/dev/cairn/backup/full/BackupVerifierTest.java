@@ -42,7 +42,7 @@ final class BackupVerifierTest {
     JsonFile.write(
         storage,
         FullManifest.NAME,
-        new FullManifest(1, RawFormat.V1, BACKUP_TS, 200, List.of(), List.of(segments)));
+        new FullManifest(1, RawFormat.V1, BACKUP_TS, 200, List.of(), List.of(segments), List.of()));
     return new BackupVerifier(storage).verify(_ -> {});
   }
 

@@ -91,7 +91,8 @@ final class BackupFixture {
 
   void finishFull(long backupTs, long finishedTs, List<Segment> segments) {
     var manifest =
-        new FullManifest(CLUSTER, RawFormat.V1, backupTs, finishedTs, List.of(), segments);
+        new FullManifest(
+            CLUSTER, RawFormat.V1, backupTs, finishedTs, List.of(), segments, List.of());
     JsonFile.write(full, FullManifest.NAME, manifest);
   }
 

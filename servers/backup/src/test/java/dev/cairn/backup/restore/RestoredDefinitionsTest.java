@@ -91,7 +91,8 @@ final class RestoredDefinitionsTest {
 
   @Test
   void aKeyspaceThatWasLostAndCreatedAgainKeepsBothIds() {
-    var manifest = new FullManifest(7, RawFormat.V2, 10, 11, shop(1, 10).keyspaces(), List.of());
+    var manifest =
+        new FullManifest(7, RawFormat.V2, 10, 11, shop(1, 10).keyspaces(), List.of(), List.of());
 
     assertThat(KeyspaceHistory.merge(shop(10_000, 20), manifest, null))
         .map(one -> one.id() + " " + one.name())
