@@ -1,6 +1,7 @@
 package dev.cairn.cli.ctl;
 
 import dev.cairn.base.config.DurationText;
+import dev.cairn.base.env.Interrupts;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import java.time.Duration;
@@ -30,13 +31,7 @@ final class Confirmation {
             "PD accepted %s, but it is not confirmed after %s and may still happen: %s"
                 .formatted(request, DurationText.of(timeout), found));
       }
-      try {
-        Thread.sleep(POLL_INTERVAL);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        throw new CairnException(
-            ErrorCode.REQUEST_FAILED, "interrupted; " + request + " may still happen", e);
-      }
+      Interrupts.sleep(POLL_INTERVAL, "interrupted; " + request + " may still happen");
     }
   }
 

@@ -1,11 +1,13 @@
 package dev.cairn.cli.ctl;
 
+import dev.cairn.base.env.Interrupts;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.tools.io.ErrorLine;
 import dev.cairn.tools.io.TextTable;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -60,7 +62,7 @@ final class TopCtl extends CtlSubcommand {
     var before = scrapes();
     boolean isComplete = true;
     for (int round = 0; round < rounds; round++) {
-      pause();
+      Interrupts.sleep(Duration.ofSeconds(interval), "interrupted");
       var now = scrapes();
       isComplete = !before.containsValue(null) && !now.containsValue(null);
       var lines = new ArrayList<>(stores(before, now).lines());
@@ -72,15 +74,6 @@ final class TopCtl extends CtlSubcommand {
       before = now;
     }
     return isComplete ? Exit.OK : Exit.FAILED;
-  }
-
-  private void pause() {
-    try {
-      Thread.sleep(interval * (long) MILLIS);
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new CairnException(ErrorCode.REQUEST_FAILED, "interrupted", interrupted);
-    }
   }
 
   /// Metrics by store ID; null for an unreachable store.

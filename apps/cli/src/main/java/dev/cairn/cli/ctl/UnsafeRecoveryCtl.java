@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import dev.cairn.base.env.Interrupts;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.Exit;
@@ -14,6 +15,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -49,7 +51,7 @@ import picocli.CommandLine.Spec;
 class UnsafeRecoveryCtl extends CtlSubcommand {
   private static final String UNSAFE = "/admin/unsafe/remove-failed-stores";
   private static final String PLAN = UNSAFE + "/plan";
-  private static final long POLL_MILLIS = 500;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
   private static final int PLAN_POLLS_MAX = 120;
 
   @Parameters(
@@ -230,14 +232,6 @@ class UnsafeRecoveryCtl extends CtlSubcommand {
   }
 
   private static void pause() {
-    try {
-      Thread.sleep(POLL_MILLIS);
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new CairnException(
-          ErrorCode.REQUEST_FAILED,
-          "interrupted; a recovery that has started continues in PD",
-          interrupted);
-    }
+    Interrupts.sleep(POLL_INTERVAL, "interrupted; a recovery that has started continues in PD");
   }
 }

@@ -2,8 +2,7 @@ package dev.cairn.cluster.ssh;
 
 import com.google.common.base.Throwables;
 import dev.cairn.base.config.DurationText;
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
+import dev.cairn.base.env.Interrupts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -41,8 +40,7 @@ final class Tasks {
       Throwables.throwIfUnchecked(cause);
       throw new IOException(e);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CairnException(ErrorCode.REQUEST_FAILED, "interrupted", e);
+      throw Interrupts.failure("interrupted", e);
     }
   }
 

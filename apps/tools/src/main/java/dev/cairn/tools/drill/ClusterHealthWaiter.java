@@ -1,5 +1,6 @@
 package dev.cairn.tools.drill;
 
+import dev.cairn.base.env.Interrupts;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.internal.ClusterConnection;
@@ -165,11 +166,6 @@ final class ClusterHealthWaiter {
 
   /// Sleeps for one poll interval.
   static void pause() {
-    try {
-      Thread.sleep(POLL_INTERVAL);
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new CairnException(ErrorCode.REQUEST_FAILED, "interrupted", interrupted);
-    }
+    Interrupts.sleep(POLL_INTERVAL, "interrupted");
   }
 }

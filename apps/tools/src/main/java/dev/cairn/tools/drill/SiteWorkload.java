@@ -1,8 +1,8 @@
 package dev.cairn.tools.drill;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.base.env.Interrupts;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.Range;
 import dev.cairn.client.routing.KeyCodec;
@@ -126,8 +126,7 @@ final class SiteWorkload implements AutoCloseable {
         thread.join();
       }
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CairnException(ErrorCode.REQUEST_FAILED, "interrupted", e);
+      throw Interrupts.failure("interrupted", e);
     }
   }
 }

@@ -2,6 +2,7 @@ package dev.cairn.tools.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.cairn.base.env.Interrupts;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import java.io.File;
@@ -145,9 +146,7 @@ public abstract class ChildProcess implements AutoCloseable {
     try {
       return running().waitFor(timeout);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CairnException(
-          ErrorCode.REQUEST_FAILED, "interrupted while waiting for " + name, e);
+      throw Interrupts.failure("interrupted while waiting for " + name, e);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.cairn.tools.tidb;
 
+import dev.cairn.base.env.Interrupts;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.channel.HostPort;
@@ -184,8 +185,7 @@ public final class TidbProcess implements AutoCloseable {
     try {
       return process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CairnException(ErrorCode.REQUEST_FAILED, "interrupted while waiting for TiDB", e);
+      throw Interrupts.failure("interrupted while waiting for TiDB", e);
     }
   }
 }

@@ -2,6 +2,7 @@ package dev.cairn.net.placement;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.env.Env;
+import dev.cairn.base.env.Interrupts;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
@@ -134,9 +135,7 @@ public final class PdClient implements AutoCloseable {
     try {
       return future.get();
     } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new CairnException(
-          ErrorCode.REQUEST_FAILED, "interrupted while waiting for PD", interrupted);
+      throw Interrupts.failure("interrupted while waiting for PD", interrupted);
     } catch (ExecutionException failed) {
       if (failed.getCause() instanceof CairnException cause) {
         throw cause;

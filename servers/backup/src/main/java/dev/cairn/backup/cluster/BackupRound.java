@@ -1,6 +1,7 @@
 package dev.cairn.backup.cluster;
 
 import dev.cairn.base.env.Env;
+import dev.cairn.base.env.Interrupts;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.internal.ClusterConnection;
@@ -67,12 +68,7 @@ final class BackupRound implements AutoCloseable {
   }
 
   static void sleep(Duration time) {
-    try {
-      Thread.sleep(time);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CairnException(ErrorCode.REQUEST_FAILED, "the backup was interrupted", e);
-    }
+    Interrupts.sleep(time, "the backup was interrupted");
   }
 
   @Override

@@ -1,8 +1,7 @@
 package dev.cairn.backup.cluster;
 
 import com.google.common.util.concurrent.ListenableFuture;
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
+import dev.cairn.base.env.Interrupts;
 import dev.cairn.base.error.ReleasedMessages;
 import dev.cairn.client.internal.ClusterConnection;
 import io.grpc.Status;
@@ -27,12 +26,7 @@ record StoreFlushCall(Store store, ListenableFuture<FlushNowResponse> response) 
 
   /// Waits between two polls.
   static void pause() {
-    try {
-      Thread.sleep(POLL_INTERVAL);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CairnException(ErrorCode.REQUEST_FAILED, "interrupted while flushing the log", e);
-    }
+    Interrupts.sleep(POLL_INTERVAL, "interrupted while flushing the log");
   }
 
   boolean isDone() {

@@ -1,8 +1,7 @@
 package dev.cairn.backup.storage;
 
 import dev.cairn.base.env.Env;
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
+import dev.cairn.base.env.Interrupts;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
@@ -35,8 +34,7 @@ public record OutageWait(Duration limit, boolean endpointIsKnown, Consumer<Durat
       timer.schedule(time, passed::countDown);
       passed.await();
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new CairnException(ErrorCode.REQUEST_FAILED, "the wait for S3 was interrupted", e);
+      throw Interrupts.failure("the wait for S3 was interrupted", e);
     }
   }
 }

@@ -1,6 +1,7 @@
 package dev.cairn.embedded.internal;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.base.env.Interrupts;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.placement.PdClient;
@@ -73,21 +74,12 @@ public final class ReadinessWaiter {
         throw new CairnException(
             ErrorCode.REQUEST_FAILED, "a " + goal.name + " server failed", failure.join());
       }
-      pause();
+      Interrupts.sleep(POLL_INTERVAL, "interrupted");
     }
     throw new CairnException(
         ErrorCode.REQUEST_FAILED,
         "the %s was not ready after %d minutes without progress: %s"
             .formatted(goal.name, TIMEOUT.toMinutes(), reported));
-  }
-
-  private static void pause() {
-    try {
-      Thread.sleep(POLL_INTERVAL.toMillis());
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new CairnException(ErrorCode.REQUEST_FAILED, "interrupted", interrupted);
-    }
   }
 
   private static String missing(Supplier<String> condition) {

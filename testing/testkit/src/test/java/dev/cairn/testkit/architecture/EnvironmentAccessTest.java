@@ -39,6 +39,7 @@ final class EnvironmentAccessTest {
           "java.lang.Math", Set.of("random"),
           "java.lang.Thread",
               Set.of("<init>", "sleep", "ofPlatform", "ofVirtual", "startVirtualThread"),
+          "dev.cairn.base.env.Interrupts", Set.of("sleep"),
           "java.util.UUID", Set.of("randomUUID"),
           "java.nio.channels.FileChannel", Set.of("open"));
 
