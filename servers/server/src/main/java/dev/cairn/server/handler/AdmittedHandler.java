@@ -15,7 +15,6 @@ import dev.cairn.server.error.Refusals;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import kvproto.kvrpcpb.BatchGetRequest;
-import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.FlushRequest;
 import kvproto.kvrpcpb.GetRequest;
 import kvproto.kvrpcpb.PessimisticLockRequest;
@@ -26,7 +25,7 @@ import kvproto.kvrpcpb.ScanRequest;
 
 /// Runs a handler when [StoreAdmission] allows it. Call it within [Stages#during].
 public final class AdmittedHandler<Q extends Message, R extends Message>
-    implements RequestHandler<Q, R> {
+    implements ForwardingHandler<Q, R> {
   private static final int URGENT_BYTES_MAX = 4 << 10;
 
   private final Rpc<?, Q, R> rpc;
@@ -57,13 +56,8 @@ public final class AdmittedHandler<Q extends Message, R extends Message>
   }
 
   @Override
-  public String name() {
-    return handler.name();
-  }
-
-  @Override
-  public Context context(Q request) {
-    return handler.context(request);
+  public RequestHandler<Q, R> delegate() {
+    return handler;
   }
 
   @Override

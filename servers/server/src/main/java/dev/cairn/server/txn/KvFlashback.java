@@ -7,19 +7,19 @@ import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.mvcc.Flashback;
 import dev.cairn.mvcc.TxnOutcome;
 import dev.cairn.server.error.ErrorMapper;
+import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.RegionRequests;
 import dev.cairn.server.handler.RequestHandler;
 import dev.cairn.server.handler.ResponseCallback;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.FlashbackToVersionRequest;
 import kvproto.kvrpcpb.FlashbackToVersionResponse;
 import kvproto.kvrpcpb.PrepareFlashbackToVersionRequest;
 import kvproto.kvrpcpb.PrepareFlashbackToVersionResponse;
 
 /// Handles either phase of a flashback; see [dev.cairn.mvcc.Flashback].
-final class KvFlashback<Q extends MessageLite, R> implements RequestHandler<Q, R> {
+final class KvFlashback<Q extends MessageLite, R> extends NamedHandler<Q, R> {
   private final TxnWriteAdmission writer;
   private final Loops.Pool pool;
   private final MessageAdapter<Q, R> adapter;
@@ -40,6 +40,7 @@ final class KvFlashback<Q extends MessageLite, R> implements RequestHandler<Q, R
 
   private KvFlashback(
       TxnWriteAdmission writer, Loops.Pool pool, MessageAdapter<Q, R> adapter, Phase phase) {
+    super(adapter.name(), request -> adapter.request().apply(request).getContext());
     this.writer = writer;
     this.pool = pool;
     this.adapter = adapter;
@@ -83,16 +84,6 @@ final class KvFlashback<Q extends MessageLite, R> implements RequestHandler<Q, R
     return full.hasRegionError()
         ? response.setRegionError(full.getRegionError()).build()
         : response.build();
-  }
-
-  @Override
-  public String name() {
-    return adapter.name();
-  }
-
-  @Override
-  public Context context(Q request) {
-    return adapter.request().apply(request).getContext();
   }
 
   @Override

@@ -6,6 +6,7 @@ import com.google.protobuf.Message;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.error.Refusals;
 import dev.cairn.server.grpc.access.ErrorResponses;
+import dev.cairn.server.handler.ForwardingHandler;
 import dev.cairn.server.handler.RequestHandler;
 import dev.cairn.server.handler.ResponseCallback;
 import dev.cairn.server.handler.Rpc;
@@ -16,7 +17,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.KvPair;
 import kvproto.kvrpcpb.Mutation;
 import kvproto.tikvpb.TikvGrpc;
@@ -129,15 +129,10 @@ final class FencedRpcs {
   /// @param empty the prototype of the responses
   private record GuardedHandler<Q extends Message, R extends Message>(
       Rpc.Bound<Q, R> row, Write<Q, R> write, WriteGuard guard, R empty)
-      implements RequestHandler<Q, R> {
+      implements ForwardingHandler<Q, R> {
     @Override
-    public String name() {
-      return row.handler().name();
-    }
-
-    @Override
-    public Context context(Q request) {
-      return row.handler().context(request);
+    public RequestHandler<Q, R> delegate() {
+      return row.handler();
     }
 
     @Override

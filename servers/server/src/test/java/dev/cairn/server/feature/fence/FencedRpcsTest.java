@@ -12,7 +12,7 @@ import dev.cairn.net.testing.FakePd;
 import dev.cairn.server.StoreServer;
 import dev.cairn.server.config.StoreServerConfig;
 import dev.cairn.server.grpc.GrpcTestServer;
-import dev.cairn.server.handler.RequestHandler;
+import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ResponseCallback;
 import dev.cairn.server.handler.Rpc;
 import dev.cairn.server.handler.WriteGuard;
@@ -70,15 +70,9 @@ final class FencedRpcsTest {
           Map.entry("diagnosticspb.Diagnostics", "search_log server_info"),
           Map.entry("grpc.health.v1.Health", "Check Watch"));
 
-  private static final class NewHandler implements RequestHandler<Empty, Empty> {
-    @Override
-    public String name() {
-      return "new";
-    }
-
-    @Override
-    public Context context(Empty request) {
-      return Context.getDefaultInstance();
+  private static final class NewHandler extends NamedHandler<Empty, Empty> {
+    NewHandler() {
+      super("new", _ -> Context.getDefaultInstance());
     }
 
     @Override
