@@ -102,7 +102,7 @@ public final class RegionCheck {
       if (isProgressDue()) {
         progress.accept("  PD and the stores do not agree yet; checking again");
       }
-      pause();
+      ReplicaDataCheck.pause(SCAN_INTERVAL);
     }
   }
 
@@ -156,14 +156,5 @@ public final class RegionCheck {
     long last = lastProgressNanos.get();
     long now = System.nanoTime();
     return now - last >= PROGRESS_INTERVAL.toNanos() && lastProgressNanos.compareAndSet(last, now);
-  }
-
-  private static void pause() {
-    try {
-      Thread.sleep(SCAN_INTERVAL);
-    } catch (InterruptedException interrupted) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted", interrupted);
-    }
   }
 }

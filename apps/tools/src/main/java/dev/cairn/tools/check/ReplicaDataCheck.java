@@ -251,7 +251,7 @@ final class ReplicaDataCheck {
     return longer.compareTo(PAUSE_MAX) < 0 ? longer : PAUSE_MAX;
   }
 
-  private static void pause(Duration pause) {
+  static void pause(Duration pause) {
     try {
       Thread.sleep(pause);
     } catch (InterruptedException interrupted) {

@@ -108,11 +108,13 @@ public final class DecimalParser {
     return new Inexact(Decimal.max(DIGITS_MAX, 0), Loss.OVERFLOW);
   }
 
-  private static boolean has(String text, int index, String characters) {
+  /// Whether `text` has one of `characters` at `index`.
+  public static boolean has(String text, int index, String characters) {
     return index < text.length() && characters.indexOf(text.charAt(index)) >= 0;
   }
 
-  private static int skipDigits(String text, int from) {
+  /// The index after the ASCII digits that start at `from`.
+  public static int skipDigits(String text, int from) {
     int index = from;
     while (index < text.length() && text.charAt(index) >= '0' && text.charAt(index) <= '9') {
       index++;

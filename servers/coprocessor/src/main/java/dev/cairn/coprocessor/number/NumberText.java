@@ -1,5 +1,8 @@
 package dev.cairn.coprocessor.number;
 
+import static dev.cairn.coprocessor.decimal.DecimalParser.has;
+import static dev.cairn.coprocessor.decimal.DecimalParser.skipDigits;
+
 import dev.cairn.coprocessor.context.EvalContext;
 import dev.cairn.coprocessor.context.SqlException;
 import dev.cairn.coprocessor.decimal.Decimal;
@@ -122,19 +125,7 @@ public final class NumberText {
     return Spaces.trim(new String(bytes, StandardCharsets.UTF_8));
   }
 
-  private static boolean has(String text, int index, String characters) {
-    return index < text.length() && characters.indexOf(text.charAt(index)) >= 0;
-  }
-
   private static int skipSign(String text, int index) {
     return has(text, index, "+-") ? index + 1 : index;
-  }
-
-  private static int skipDigits(String text, int from) {
-    int index = from;
-    while (index < text.length() && text.charAt(index) >= '0' && text.charAt(index) <= '9') {
-      index++;
-    }
-    return index;
   }
 }
