@@ -8,13 +8,11 @@ import dev.cairn.pd.cluster.PutStoreResult;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.sim.node.ClusterTopology;
-import dev.cairn.sim.node.Mutant;
 import dev.cairn.sim.node.SimPdServices;
 import dev.cairn.sim.node.SimulatedCluster;
 import dev.cairn.sim.node.StoreNode;
-import dev.cairn.sim.runtime.SeededRandom;
+import dev.cairn.sim.node.TestClusters;
 import dev.cairn.sim.runtime.World;
-import dev.cairn.sim.trace.Trace;
 import dev.cairn.store.pd.RegionScheduleCommand;
 import java.util.List;
 import java.util.Objects;
@@ -33,13 +31,7 @@ final class DuplicateStoreAddressTest {
 
   private final World world = new World();
   private final SimulatedCluster cluster =
-      new SimulatedCluster(
-          world,
-          new Trace(world::now, null),
-          new SeededRandom(7),
-          ClusterTopology.withDefaults(4, 1),
-          Mutant.NONE,
-          1);
+      TestClusters.of(world, 7, ClusterTopology.withDefaults(4, 1));
 
   @BeforeEach
   void startCluster() {

@@ -5,14 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.sim.history.RegisterCall;
 import dev.cairn.sim.history.RegisterOutcome;
 import dev.cairn.sim.node.ClusterTopology;
-import dev.cairn.sim.node.Mutant;
 import dev.cairn.sim.node.SimulatedCluster;
 import dev.cairn.sim.node.StoreNode;
+import dev.cairn.sim.node.TestClusters;
 import dev.cairn.sim.runtime.SeededRandom;
 import dev.cairn.sim.runtime.SimDiskHealth;
 import dev.cairn.sim.runtime.SimProcess;
 import dev.cairn.sim.runtime.World;
-import dev.cairn.sim.trace.Trace;
 import dev.cairn.sim.workload.SimRawClient;
 import java.util.List;
 import java.util.Objects;
@@ -33,13 +32,7 @@ final class FullDisksTest {
 
   private final World world = new World();
   private final SimulatedCluster cluster =
-      new SimulatedCluster(
-          world,
-          new Trace(world::now, null),
-          new SeededRandom(7),
-          ClusterTopology.withDefaults(3, 1),
-          Mutant.NONE,
-          1);
+      TestClusters.of(world, 7, ClusterTopology.withDefaults(3, 1));
   private SimProcess clientProcess;
   private SimRawClient client;
 

@@ -5,11 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.sim.node.ClusterTopology;
-import dev.cairn.sim.node.Mutant;
 import dev.cairn.sim.node.SimulatedCluster;
-import dev.cairn.sim.runtime.SeededRandom;
+import dev.cairn.sim.node.TestClusters;
 import dev.cairn.sim.runtime.World;
-import dev.cairn.sim.trace.Trace;
 import dev.cairn.store.Store;
 import java.util.List;
 import java.util.Map;
@@ -21,14 +19,7 @@ final class IdleCluster implements AutoCloseable {
   private static final long SECOND = 1_000_000_000L;
 
   private final World world = new World();
-  final SimulatedCluster sim =
-      new SimulatedCluster(
-          world,
-          new Trace(world::now, null),
-          new SeededRandom(1),
-          ClusterTopology.withDefaults(3, 3),
-          Mutant.NONE,
-          1);
+  final SimulatedCluster sim = TestClusters.of(world, 1, ClusterTopology.withDefaults(3, 3));
 
   IdleCluster() {
     sim.start();

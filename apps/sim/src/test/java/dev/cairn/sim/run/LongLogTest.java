@@ -6,12 +6,11 @@ import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.sim.history.RegisterCall;
 import dev.cairn.sim.history.RegisterOutcome;
 import dev.cairn.sim.node.ClusterTopology;
-import dev.cairn.sim.node.Mutant;
 import dev.cairn.sim.node.SimulatedCluster;
+import dev.cairn.sim.node.TestClusters;
 import dev.cairn.sim.runtime.SeededRandom;
 import dev.cairn.sim.runtime.SimProcess;
 import dev.cairn.sim.runtime.World;
-import dev.cairn.sim.trace.Trace;
 import dev.cairn.sim.workload.SimRawClient;
 import java.util.Map;
 import java.util.Objects;
@@ -63,14 +62,11 @@ final class LongLogTest {
 
   private void fill(int limit, int writes) {
     cluster =
-        new SimulatedCluster(
+        TestClusters.of(
             world,
-            new Trace(world::now, null),
-            new SeededRandom(7),
+            7,
             ConfigRecords.copy(
-                ClusterTopology.withDefaults(3, REGIONS), Map.of("raftLogBytesMax", limit)),
-            Mutant.NONE,
-            1);
+                ClusterTopology.withDefaults(3, REGIONS), Map.of("raftLogBytesMax", limit)));
     cluster.start();
     var machine = cluster.clients().getFirst();
     var process = machine.start(cluster::reportException);

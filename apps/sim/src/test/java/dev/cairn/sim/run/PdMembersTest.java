@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.sim.node.ClusterTopology;
-import dev.cairn.sim.node.Mutant;
 import dev.cairn.sim.node.PdNode;
 import dev.cairn.sim.node.SimPdServices;
 import dev.cairn.sim.node.SimulatedCluster;
-import dev.cairn.sim.runtime.SeededRandom;
+import dev.cairn.sim.node.TestClusters;
 import dev.cairn.sim.runtime.World;
-import dev.cairn.sim.trace.Trace;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.Objects;
@@ -26,13 +24,8 @@ final class PdMembersTest {
 
   private final World world = new World();
   private final SimulatedCluster cluster =
-      new SimulatedCluster(
-          world,
-          new Trace(world::now, null),
-          new SeededRandom(7),
-          ConfigRecords.copy(ClusterTopology.withDefaults(3, 1), Map.of("pds", 3)),
-          Mutant.NONE,
-          1);
+      TestClusters.of(
+          world, 7, ConfigRecords.copy(ClusterTopology.withDefaults(3, 1), Map.of("pds", 3)));
 
   @BeforeEach
   void startCluster() {

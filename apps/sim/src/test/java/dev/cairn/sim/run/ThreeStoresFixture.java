@@ -3,12 +3,10 @@ package dev.cairn.sim.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.sim.node.ClusterTopology;
-import dev.cairn.sim.node.Mutant;
 import dev.cairn.sim.node.SimulatedCluster;
 import dev.cairn.sim.node.StoreNode;
-import dev.cairn.sim.runtime.SeededRandom;
+import dev.cairn.sim.node.TestClusters;
 import dev.cairn.sim.runtime.World;
-import dev.cairn.sim.trace.Trace;
 import dev.cairn.store.Store;
 import java.util.Comparator;
 import java.util.List;
@@ -32,9 +30,7 @@ abstract class ThreeStoresFixture {
 
   /// @param settle runs the started cluster until it has converged
   ThreeStoresFixture(ClusterTopology topology, BiConsumer<World, SimulatedCluster> settle) {
-    cluster =
-        new SimulatedCluster(
-            world, new Trace(world::now, null), new SeededRandom(1), topology, Mutant.NONE, 1);
+    cluster = TestClusters.of(world, 1, topology);
     cluster.start();
     settle.accept(world, cluster);
     assertThat(cluster.monitor().convergenceProblem()).isEmpty();
