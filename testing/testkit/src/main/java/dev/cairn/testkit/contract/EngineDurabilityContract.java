@@ -14,7 +14,6 @@ import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.engine.ColumnFamily;
-import dev.cairn.engine.Engine;
 import dev.cairn.engine.PutListener;
 import dev.cairn.engine.Snapshot;
 import dev.cairn.engine.SstWriter;
