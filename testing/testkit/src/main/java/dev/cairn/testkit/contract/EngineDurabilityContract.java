@@ -26,7 +26,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
-/// Contract tests for an [Engine]'s flushes, crashes, SST files and size estimates.
+/// Contract tests for an engine's flushes, crashes, SST files and size estimates.
 abstract class EngineDurabilityContract extends EngineFixture {
   private static final int MANY = 20_000;
   private static final int VALUE_BYTES = 400;
