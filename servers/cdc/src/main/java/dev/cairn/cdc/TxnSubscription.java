@@ -128,8 +128,11 @@ final class TxnSubscription extends FeedSubscription {
     }
   }
 
+  /// A bypass before its snapshot may also be before its checkpoint, so only PD's record can tell
+  /// whether it has missed that one.
   void onBypass(Bypass bypass) {
-    if (stream().refusesGaps()
+    if (state() != State.WAITING
+        && stream().refusesGaps()
         && range().overlaps(bypass.range())
         && !Timestamps.isAfter(bypass.commitTs(), position())) {
       end(FeedErrors.gap(bypass.describe()));

@@ -53,6 +53,11 @@ final class FeedSimulationTest {
     assertThat(second.stats()).isEqualTo(first.stats());
   }
 
+  @Test
+  void aNewWatchDoesNotFailAtAnImportThatItsRegionHasStillQueued() {
+    SimulationAssertions.assertNoViolation(run(543, 60));
+  }
+
   @Tag("soak")
   @Test
   void aThousandSeedsHaveNoViolation() {
