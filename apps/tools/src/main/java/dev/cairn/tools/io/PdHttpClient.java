@@ -122,7 +122,7 @@ public final class PdHttpClient {
               address + " rejected the request: " + response.body().strip());
         }
         // A member that has no leader, or gets no response from it, answers in plain text.
-        if (response.statusCode() == 503 && !response.body().startsWith("\"")) {
+        if (response.statusCode() >= 500 && !response.body().startsWith("\"")) {
           isForwarded =
               response.headers().firstValue(JsonHttpClient.NOT_FORWARDED_HEADER).isEmpty()
                   && !response.body().startsWith(ReleasedMessages.NO_PD_LEADER);

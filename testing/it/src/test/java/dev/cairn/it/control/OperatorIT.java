@@ -43,6 +43,9 @@ final class OperatorIT {
       var client = network.addHost("client");
       var app = cluster.credentials("app");
       try (var pd = cluster.pdAdmin()) {
+        // The operator asks this member first. As the leader it restarts last, and with release 0.2
+        // it cannot forward to the next leader, whose address has changed.
+        pd.makeLeader("db-pd-0");
         try (var load = StrictLoad.start(client, RunningResource.PD_ADDRESS, app)) {
           takeOverWithAWrongImage(cluster);
           replaceAnEmptiedFoundingMember(cluster, pd);

@@ -143,6 +143,12 @@ final class PdAdmin implements AutoCloseable {
     return http.send("GET", url + "/leader", "").status() == 200;
   }
 
+  void makeLeader(String member) {
+    send("POST", "/leader/transfer/" + member, "");
+    RealCluster.awaiting(member + " leads")
+        .until(() -> get("/leader").path("name").asText().equals(member));
+  }
+
   void assertNoLeadersAreEvicted() {
     assertThat(get("/schedulers").toString()).doesNotContain("evict-leader");
   }
