@@ -236,7 +236,7 @@ public final class RuleChecker implements PlacementChecker {
         if (store != null
             && !informer.isSlow(store.id())
             && isolation(ruleFit, peer, store) > ruleFit.isolation()) {
-          var steps = OperatorStep.movePeer(peer, ids.next(), store.id());
+          var steps = OperatorStep.movePeer(region, peer, ids.next(), store.id());
           return Operator.of(region, Operator.Kind.REPLICA, "move-to-better-location", steps);
         }
       }

@@ -54,7 +54,7 @@ final class AdminOperatorFactory {
             region,
             Operator.Kind.ADMIN,
             "admin-move-peer",
-            OperatorStep.movePeer(old, ids.next(), to));
+            OperatorStep.movePeer(region, old, ids.next(), to));
       }
       case AdminOperatorRequest.MoveRegion(var roles) -> {
         roles.keySet().stream()

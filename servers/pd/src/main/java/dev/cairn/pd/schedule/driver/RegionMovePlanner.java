@@ -91,12 +91,8 @@ record RegionMovePlanner(RegionInfo region, SortedMap<Long, Role> roles, IdAlloc
     }
   }
 
-  private static List<OperatorStep> replace(Peer old, long learnerId, long store) {
-    return List.of(
-        new OperatorStep.ChangePeerV2(
-            new Peer(learnerId, store, Peer.Role.VOTER),
-            new Peer(old.id(), old.store(), Peer.Role.LEARNER)),
-        removal(old));
+  private List<OperatorStep> replace(Peer old, long learnerId, long store) {
+    return List.of(OperatorStep.takeOverVote(region, old, learnerId, store), removal(old));
   }
 
   private static OperatorStep removal(Peer peer) {

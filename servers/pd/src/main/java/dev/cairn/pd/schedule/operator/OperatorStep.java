@@ -29,23 +29,28 @@ public sealed interface OperatorStep {
   /// The timeout of a step that only needs log replication.
   Duration FAST_STEP_TIMEOUT = Duration.ofMinutes(1);
 
-  /// The steps that move a replica. The new peer catches up before the old one is removed, and
-  /// takes over its vote in one joint conf change.
+  /// The steps that move a replica. The new peer catches up before the old one is removed.
   ///
   /// @param from the old peer
   /// @param newId the new peer's id
   /// @param to the new peer's store
-  static List<OperatorStep> movePeer(Peer from, long newId, long to) {
+  static List<OperatorStep> movePeer(RegionInfo region, Peer from, long newId, long to) {
     var learner = new AddLearner(newId, to);
     var removal = new RemovePeer(from.id(), from.store());
     return from.isLearner()
         ? List.of(learner, removal)
-        : List.of(
-            learner,
-            new ChangePeerV2(
-                new Peer(newId, to, Peer.Role.VOTER),
-                new Peer(from.id(), from.store(), Peer.Role.LEARNER)),
-            removal);
+        : List.of(learner, takeOverVote(region, from, newId, to), removal);
+  }
+
+  /// The step that lets a learner replace the voter `from`, which is removed next. It is a joint
+  /// conf change, unless `from` is the only voter: a leader is never demoted, and it can transfer
+  /// its leadership only after the learner has been promoted.
+  static OperatorStep takeOverVote(RegionInfo region, Peer from, long learnerId, long store) {
+    return region.voters().size() == 1
+        ? new PromoteLearner(learnerId, store)
+        : new ChangePeerV2(
+            new Peer(learnerId, store, Peer.Role.VOTER),
+            new Peer(from.id(), from.store(), Peer.Role.LEARNER));
   }
 
   /// Whether the Region's state shows that the step is done.

@@ -26,7 +26,7 @@ final class OperatorFactory {
       long to,
       Operator.Kind kind,
       String description) {
-    var steps = OperatorStep.movePeer(from, view.allocId(), to);
+    var steps = OperatorStep.movePeer(region, from, view.allocId(), to);
     return Operator.of(region, kind, description, steps);
   }
 

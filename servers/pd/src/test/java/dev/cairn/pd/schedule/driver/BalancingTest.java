@@ -3,6 +3,7 @@ package dev.cairn.pd.schedule.driver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.schedule.operator.Operator;
 import dev.cairn.pd.schedule.operator.OperatorStep;
 import dev.cairn.pd.schedule.scheduler.SchedulerActivity;
@@ -13,6 +14,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Schedulers balance a simulated cluster and then converge.
 @Tag("full")
@@ -55,6 +58,20 @@ final class BalancingTest {
     assertThat(Collections.max(cluster.moves.values())).isLessThanOrEqualTo(2);
     assertThat(cluster.moves.values().stream().mapToInt(Integer::intValue).sum())
         .isLessThanOrEqualTo(75);
+    cluster.assertConverged();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"true", "false"})
+  void regionsWithOneReplicaAreBalanced(String rulesEnabled) {
+    var cluster = new MultiRegionCluster(3, 20, 10);
+    cluster.configure(Map.of("enable-placement-rules", rulesEnabled, "max-replicas", "1"));
+    cluster.run(A_WHILE);
+    cluster.addStore();
+    cluster.run(A_WHILE);
+    assertThat(cluster.stores(Peer.Role.LEARNER)).allMatch(List::isEmpty);
+    assertThat(cluster.stores(Peer.Role.VOTER)).allMatch(stores -> stores.size() == 1);
+    assertThat(spread(cluster.peers())).isLessThanOrEqualTo(2);
     cluster.assertConverged();
   }
 

@@ -86,7 +86,7 @@ final class FlappingStoreTest {
     outages(4);
     assertThat(leadersAfter(30)).isZero();
     var region = cluster.regions().getFirst();
-    var steps = OperatorStep.movePeer(region.leader(), 9_000, cluster.addStore());
+    var steps = OperatorStep.movePeer(region, region.leader(), 9_000, cluster.addStore());
     var move = Operator.of(region, Operator.Kind.REGION, "balance-region", steps);
     cluster.driver().withCoordinator(scheduling -> scheduling.operators().start(move));
 

@@ -31,8 +31,11 @@ final class RegionMoveTest {
           .run(Duration.ofSeconds(1));
 
   private void move(Map<Long, PlacementRule.Role> roles) {
+    run(new AdminOperatorRequest.MoveRegion(new TreeMap<>(roles)));
+  }
+
+  private void run(AdminOperatorRequest request) {
     long region = cluster.regions().getFirst().id();
-    var request = new AdminOperatorRequest.MoveRegion(new TreeMap<>(roles));
     cluster.driver().withCoordinator(scheduling -> scheduling.startOperator(region, request));
     cluster.run(Duration.ofMinutes(1));
     assertThat(Objects.requireNonNull(cluster.driver().operator(region)).state())
@@ -58,6 +61,24 @@ final class RegionMoveTest {
     assertPeers(1, List.of(1L, 2L, 3L, 4L), List.of(5L, 6L));
     move(Map.of(5L, VOTER));
     assertPeers(5, List.of(5L), List.of());
+  }
+
+  @Test
+  void aRegionWithOneVoterMoves() {
+    move(Map.of(1L, VOTER));
+    move(Map.of(2L, VOTER));
+    assertPeers(2, List.of(2L), List.of());
+    move(Map.of(3L, FOLLOWER, 4L, LEADER, 5L, LEARNER));
+    assertPeers(4, List.of(3L, 4L), List.of(5L));
+  }
+
+  @Test
+  void theOnlyVoterMoves() {
+    move(Map.of(1L, VOTER, 2L, VOTER));
+    run(new AdminOperatorRequest.MovePeer(1, 3));
+    move(Map.of(3L, VOTER, 5L, LEARNER));
+    run(new AdminOperatorRequest.MovePeer(3, 4));
+    assertPeers(4, List.of(4L), List.of(5L));
   }
 
   @Test

@@ -48,7 +48,7 @@ final class UnavailableStoreTest {
             region,
             Operator.Kind.HOT_REGION,
             "move-hot-write-peer",
-            OperatorStep.movePeer(region.voters().getLast(), 9_000, 4));
+            OperatorStep.movePeer(region, region.voters().getLast(), 9_000, 4));
     cluster.driver().withCoordinator(scheduling -> scheduling.operators().start(move));
     assertThat(cluster.run(MINUTE).driver().operator(region.id()))
         .isEqualTo(new OperatorStatus(move, OperatorStatus.State.RUNNING, ""));
