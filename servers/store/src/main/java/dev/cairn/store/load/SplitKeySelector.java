@@ -38,7 +38,8 @@ final class SplitKeySelector {
     for (Key key : candidates) {
       if (key.compareTo(range.start()) > 0 && range.contains(key)) {
         double score =
-            score(key, reads, limits) + (RegionBounds.isDecodable(key) ? 0 : UNDECODABLE_PENALTY);
+            score(key, range, reads, limits)
+                + (RegionBounds.isDecodable(key) ? 0 : UNDECODABLE_PENALTY);
         if (score < bestScore) {
           best = key;
           bestScore = score;
@@ -48,12 +49,15 @@ final class SplitKeySelector {
     return Optional.ofNullable(best);
   }
 
-  /// 0 is best; [Double#MAX_VALUE] if the key does not qualify.
-  private static double score(Key key, List<ReadRange> reads, LoadSplitLimits limits) {
+  /// 0 is best; [Double#MAX_VALUE] if the key does not qualify. A read that spans one of the key's
+  /// guards needs several requests too, so it counts for neither side.
+  private static double score(
+      Key key, KeyRange range, List<ReadRange> reads, LoadSplitLimits limits) {
+    var bounds = RegionBounds.withGuards(List.of(key), range);
     int left = 0;
     int right = 0;
     for (ReadRange read : reads) {
-      int side = read.side(key);
+      int side = bounds.stream().anyMatch(bound -> read.side(bound) == 0) ? 0 : read.side(key);
       if (side < 0) {
         left++;
       } else if (side > 0) {

@@ -162,6 +162,22 @@ final class AutoSplitControllerTest {
   }
 
   @Test
+  void thePagesOfOneRawScanAreNotSeparatedByGuardsThatBothSpan() {
+    var first = new ReadRange(Key.of("r1"), Key.of("r10054"));
+    var second = new ReadRange(Key.of("r10054").next(), Key.of("r10177"));
+    var results = readRanges(SECONDS, 40, i -> i % 2 == 0 ? first : second);
+    assertThat(results.getLast()).isEqualTo(new CheckResult.NoSplitKey());
+  }
+
+  @Test
+  void rawScansWithALongCommonPrefixSplitEvenly() {
+    IntFunction<Key> customer = i -> Key.of("customers/%02d".formatted(i));
+    var results =
+        readRanges(SECONDS, 40, i -> new ReadRange(customer.apply(i), customer.apply(i + 1)));
+    assertThat(splitKey(results)).isBetween(customer.apply(12), customer.apply(28));
+  }
+
+  @Test
   void aLateCheckStillMeasuresPerSecond() {
     for (int i = 0; i < 2 * HOT - 1; i++) {
       load.count("k".getBytes(UTF_8), 10);
