@@ -23,9 +23,10 @@ import org.junit.jupiter.api.io.TempDir;
 @SuppressWarnings("SystemOut") // A long run shows its progress.
 final class OperatorLifeIT {
   /// Among their steps are, in this order: a new keyspace after a recovery of PD, a return to a
-  /// copy, a full backup with a paused log, and a cut-over with archived keyspaces. A change of
-  /// [Plan] or of a weight needs new seeds with the same cases.
-  private static final List<Long> FIXED_SEEDS = List.of(12940L, 7742L, 22455L, 2590L);
+  /// copy, a full backup with a paused log, a cut-over with archived keyspaces, and a range
+  /// destroyed on three stores. A change of [Plan] or of a weight needs new seeds with the same
+  /// cases.
+  private static final List<Long> FIXED_SEEDS = List.of(12940L, 7742L, 22455L, 2590L, 90L);
 
   @TempDir Path home;
 
