@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.cairn</groupId>
   <artifactId>cairn</artifactId>
-  <version>0.5.0-SNAPSHOT</version>
+  <version>0.6.0-SNAPSHOT</version>
   <packaging>pom</packaging>
 
   <modules>
@@ -49,8 +49,10 @@
     <!-- For cairn-client and the modules that it depends on. Their tests use the servers' release. -->
     <java.client.release>17</java.client.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
+    <!-- Without a limit, each long-running test JVM grows to a quarter of the memory. -->
+    <test.heap>-Xmx3g</test.heap>
     <!-- The first three keep JDK 25 quiet about the simulator, JNI (RocksDB) and Unsafe (Netty). Only Linux knows the last. -->
-    <test.jvm.args>--add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC -XX:MetaspaceSize=128m -Xms256m -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.args>
+    <test.jvm.args>--add-opens=java.base/java.lang=ALL-UNNAMED --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC -XX:MetaspaceSize=128m -Xms256m ${test.heap} -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages</test.jvm.args>
     <!-- Less inlining shortens the warm-up, as in the launcher. -->
     <test.jit.inlining>-XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=6</test.jit.inlining>
     <test.jit.args>${test.jit.inlining}</test.jit.args>
@@ -317,6 +319,7 @@
         <unit.tags>soak | seeded</unit.tags>
         <it.tags>soak | seeded</it.tags>
         <it.soak>true</it.soak>
+        <test.heap/>
         <s3proxy.phase>process-test-resources</s3proxy.phase>
         <maven.build.timestamp.format>yyyyMMddHHmmss</maven.build.timestamp.format>
         <test.seed>${maven.build.timestamp}</test.seed>

@@ -141,7 +141,7 @@ project_version() {
 }
 
 # Applications depend on the Maven versions of earlier releases, so the libraries are installed under those too.
-released_versions='0.1.0-SNAPSHOT 0.4.0-SNAPSHOT'
+released_versions='0.1.0-SNAPSHOT 0.4.0-SNAPSHOT 0.5.0-SNAPSHOT'
 
 install_libraries() {
   local version old directory file copy repository_file=$home/target/local-repository

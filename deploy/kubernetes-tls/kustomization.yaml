@@ -8,6 +8,8 @@ resources: [../kubernetes]
 patches:
   - target: {kind: StatefulSet, name: pd}
     patch: |-
+      - {op: test, path: /spec/template/spec/containers/0/args/1, value: --set=security.allow-plaintext=true}
+      - {op: remove, path: /spec/template/spec/containers/0/args/1}
       - {op: add, path: /spec/template/spec/containers/0/args/-, value: --set=security.cacert-path=/tls/ca.crt}
       - {op: add, path: /spec/template/spec/containers/0/args/-, value: --set=security.cert-path=/tls/tls.crt}
       - {op: add, path: /spec/template/spec/containers/0/args/-, value: --set=security.key-path=/tls/tls.key}
@@ -16,10 +18,12 @@ patches:
       - {op: add, path: /spec/template/spec/containers/0/startupProbe/httpGet/scheme, value: HTTPS}
       - {op: add, path: /spec/template/spec/containers/0/livenessProbe/httpGet/scheme, value: HTTPS}
       - {op: add, path: /spec/template/spec/containers/0/volumeMounts/-, value: {name: tls, mountPath: /tls, readOnly: true}}
-      - {op: add, path: /spec/template/spec/volumes, value: [{name: tls, secret: {secretName: cairn-tls}}]}
+      - {op: add, path: /spec/template/spec/volumes, value: [{name: tls, secret: {secretName: cairn-tls, defaultMode: 0440}}]}
       - {op: add, path: /spec/template/metadata/annotations/prometheus.io~1scheme, value: https}
   - target: {kind: StatefulSet, name: store}
     patch: |-
+      - {op: test, path: /spec/template/spec/containers/0/args/1, value: --set=security.allow-plaintext=true}
+      - {op: remove, path: /spec/template/spec/containers/0/args/1}
       - {op: add, path: /spec/template/spec/containers/0/args/-, value: --set=security.ca-path=/tls/ca.crt}
       - {op: add, path: /spec/template/spec/containers/0/args/-, value: --set=security.cert-path=/tls/tls.crt}
       - {op: add, path: /spec/template/spec/containers/0/args/-, value: --set=security.key-path=/tls/tls.key}
@@ -27,5 +31,5 @@ patches:
       - {op: add, path: /spec/template/spec/containers/0/startupProbe/httpGet/scheme, value: HTTPS}
       - {op: add, path: /spec/template/spec/containers/0/livenessProbe/httpGet/scheme, value: HTTPS}
       - {op: add, path: /spec/template/spec/containers/0/volumeMounts/-, value: {name: tls, mountPath: /tls, readOnly: true}}
-      - {op: add, path: /spec/template/spec/volumes, value: [{name: tls, secret: {secretName: cairn-tls}}]}
+      - {op: add, path: /spec/template/spec/volumes, value: [{name: tls, secret: {secretName: cairn-tls, defaultMode: 0440}}]}
       - {op: add, path: /spec/template/metadata/annotations/prometheus.io~1scheme, value: https}

@@ -78,14 +78,14 @@ spec:
       annotations: {prometheus.io/scrape: "true", prometheus.io/port: "2379"}
     spec:
       terminationGracePeriodSeconds: 60
-      securityContext: {fsGroup: 1000, runAsNonRoot: true, runAsUser: 1000, seccompProfile: {type: RuntimeDefault}}
+      securityContext: {fsGroup: 1000, fsGroupChangePolicy: OnRootMismatch, runAsNonRoot: true, runAsUser: 1000, seccompProfile: {type: RuntimeDefault}}
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
             - {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: cairn-pd}}}
       containers:
         - name: pd
-          image: cairn:0.5.0-SNAPSHOT
+          image: cairn:0.6.0-SNAPSHOT
           imagePullPolicy: IfNotPresent
           securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
           env:
@@ -94,6 +94,7 @@ spec:
             - {name: SCHEME, value: http}
           args:
             - pd
+            - --set=security.allow-plaintext=true # only the NetworkPolicy protects the ports
             - --name=$(POD)
             - --data-dir=/data/pd
             - --client-urls=$(SCHEME)://0.0.0.0:2379
@@ -125,21 +126,24 @@ spec:
       annotations: {prometheus.io/scrape: "true", prometheus.io/port: "20180"}
     spec:
       terminationGracePeriodSeconds: 120 # time to transfer leaders
-      securityContext: {fsGroup: 1000, runAsNonRoot: true, runAsUser: 1000, seccompProfile: {type: RuntimeDefault}}
+      shareProcessNamespace: true # the watchdog could not kill the store as process 1
+      securityContext: {fsGroup: 1000, fsGroupChangePolicy: OnRootMismatch, runAsNonRoot: true, runAsUser: 1000, seccompProfile: {type: RuntimeDefault}}
       affinity:
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
             - {topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {app: cairn-store}}}
       containers:
         - name: store
-          image: cairn:0.5.0-SNAPSHOT
+          image: cairn:0.6.0-SNAPSHOT
           imagePullPolicy: IfNotPresent
           securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
           env:
             - {name: POD, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
             - {name: NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
+            - {name: CAIRN_WATCHDOG, value: "on"}
           args:
             - store
+            - --set=security.allow-plaintext=true # only the NetworkPolicy protects the ports
             - --data-dir=/data/store
             - --addr=0.0.0.0:20160
             - --advertise-addr=$(POD).store.$(NAMESPACE).svc:20160
@@ -149,7 +153,7 @@ spec:
           ports: [{name: client, containerPort: 20160}, {name: status, containerPort: 20180}]
           readinessProbe: {httpGet: {path: "/ready?level=full", port: status}, periodSeconds: 2}
           startupProbe: {httpGet: {path: /livez, port: status}, periodSeconds: 5, failureThreshold: 120}
-          livenessProbe: {httpGet: {path: /livez, port: status}, timeoutSeconds: 5, failureThreshold: 6}
+          livenessProbe: {httpGet: {path: /livez, port: status}, timeoutSeconds: 5, failureThreshold: 6, terminationGracePeriodSeconds: 10}
           resources: {requests: {cpu: "2", memory: 8Gi}, limits: {memory: 8Gi}}
           volumeMounts: [{name: data, mountPath: /data}]
   volumeClaimTemplates:

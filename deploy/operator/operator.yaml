@@ -42,7 +42,7 @@ spec:
       securityContext: {runAsNonRoot: true, runAsUser: 1000, seccompProfile: {type: RuntimeDefault}}
       containers:
         - name: operator
-          image: cairn:0.5.0-SNAPSHOT
+          image: cairn:0.6.0-SNAPSHOT
           args: [operator]
           workingDir: /tmp
           securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}

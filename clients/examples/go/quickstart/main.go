@@ -7,6 +7,7 @@ import (
 	"log"
 	"os"
 
+	"github.com/tikv/client-go/v2/kv"
 	"github.com/tikv/client-go/v2/txnkv"
 )
 
@@ -15,29 +16,27 @@ func main() {
 	if len(os.Args) > 1 {
 		pd = os.Args[1]
 	}
-	if err := run(context.Background(), pd); err != nil {
-		log.Fatal(err)
-	}
-}
-
-func run(ctx context.Context, pd string) error {
+	kv.StoreLimit.Store(256) // Calls fail at once beyond 256 requests in flight to a store.
 	client, err := txnkv.NewClient([]string{pd})
-	if err != nil {
-		return err
-	}
+	check(err)
 	defer client.Close()
 
 	txn, err := client.Begin()
+	check(err)
+	check(txn.Set([]byte("message"), []byte("hello")))
+	check(txn.Commit(context.Background()))
+
+	txn, err = client.Begin()
+	check(err)
+	pairs, err := txn.Iter([]byte("message"), []byte("message\x00"))
+	for ; err == nil && pairs.Valid(); err = pairs.Next() {
+		fmt.Println(string(pairs.Value()))
+	}
+	check(err)
+}
+
+func check(err error) {
 	if err != nil {
-		return err
+		log.Fatal(err)
 	}
-	if err := txn.Set([]byte("message"), []byte("hello")); err != nil {
-		return err
-	}
-	entry, err := txn.Get(ctx, []byte("message"))
-	if err != nil {
-		return err
-	}
-	fmt.Println(string(entry.Value))
-	return txn.Commit(ctx)
 }

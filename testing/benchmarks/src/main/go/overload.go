@@ -1,4 +1,4 @@
-// Command overload is the load of the benchmark "overload" for client-go, with its default settings.
+// Command overload is the load of the benchmark "overload" for client-go.
 // It runs one closed loop for each argument CALLERS:SECONDS, by the method of Callers.java.
 package main
 
@@ -43,7 +43,9 @@ func main() {
 	count := flag.Int("clients", 1, "number of separate clients")
 	deadline := flag.Duration("deadline", time.Second, "deadline of a transaction with its retries")
 	verbose := flag.Bool("log", false, "show the log of client-go")
+	storeLimit := flag.Int64("store-limit", 0, "client-go's limit of requests in flight to a store; 0 for none")
 	flag.Parse()
+	kv.StoreLimit.Store(*storeLimit)
 	work := bodies[*kind]
 	if *pd == "" || work == nil || *count < 1 || flag.NArg() == 0 {
 		fmt.Fprintln(os.Stderr, "usage: overload -pd ADDRESSES [FLAGS] CALLERS:SECONDS...")

@@ -28,6 +28,7 @@ import org.springframework.context.annotation.Import;
 import org.springframework.dao.DataAccessResourceFailureException;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.dao.TransientDataAccessResourceException;
+import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.annotation.Isolation;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
@@ -65,6 +66,12 @@ class OptionsTest {
 
     @jakarta.transaction.Transactional
     default void jakarta(Runnable body) {
+      body.run();
+    }
+
+    @RetryOnConflict
+    @Transactional
+    default void repeated(Runnable body) {
       body.run();
     }
 
@@ -122,6 +129,15 @@ class OptionsTest {
   }
 
   @Test
+  void aSerializableMethodDoesNotJoinAWeakerTransaction() {
+    assertThrows(
+        IllegalTransactionStateException.class,
+        () -> methods.once(() -> methods.serializable(() -> runs++)));
+    methods.serializable(() -> methods.serializable(() -> runs++));
+    assertEquals(1, runs);
+  }
+
+  @Test
   void aReadTakesNoLockAndNoUpdateIsLost() {
     assertThrows(OptimisticLockingFailureException.class, () -> methods.once(this::conflictOnce));
     assertEquals(Optional.of("other"), txn.reader().get("contended"));
@@ -165,7 +181,7 @@ class OptionsTest {
         };
     assertThrows(
         OptimisticLockingFailureException.class,
-        () -> methods.once(() -> methods.serializable(() -> methods.hurried(conflict))));
+        () -> methods.once(() -> methods.repeated(() -> methods.hurried(conflict))));
     assertEquals(1, runs);
   }
 

@@ -12,6 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// `.ci/run`, with a package manager that installs nothing and a launcher that copies reports.
 final class CiScriptTest {
   private static final String PIP = ".cache/cairn/otel-venv/bin/pip";
+  private static final String TIKV_PIP = ".cache/cairn/tikv-venv/bin/pip";
 
   private ScriptSandbox box;
 
@@ -22,6 +23,7 @@ final class CiScriptTest {
     box.script("tools/apt-get", "");
     box.script("tools/python3", "");
     box.script(PIP, "");
+    box.script(TIKV_PIP, "");
     box.script("cairn", "echo \"cairn $*\"; mkdir target; cp -R reports target/test-run");
     box.write("reports/skipped.txt", "");
   }
@@ -44,6 +46,15 @@ final class CiScriptTest {
     box.script(PIP, "exit 1");
     assertThat(box.fails(".ci/run"))
         .contains("could not install the OpenTelemetry SDK")
+        .doesNotContain("cairn test");
+  }
+
+  @Test
+  void aFailedInstallOfThePythonClientFailsBeforeAnyTest()
+      throws IOException, InterruptedException {
+    box.script(TIKV_PIP, "exit 1");
+    assertThat(box.fails(".ci/run"))
+        .contains("could not install TiKV's Python client")
         .doesNotContain("cairn test");
   }
 

@@ -201,7 +201,7 @@ final class LauncherTest {
         .contains("\ninstall\n-pl\n:cairn-client,:cairn-embedded,:cairn-spring-boot-starter\n")
         .contains("\n-Dmaven.repo.local=a b\n");
 
-    for (var version : List.of("0.1.0-SNAPSHOT", "0.4.0-SNAPSHOT")) {
+    for (var version : List.of("0.1.0-SNAPSHOT", "0.4.0-SNAPSHOT", "0.5.0-SNAPSHOT")) {
       var old = box.path(client + version);
       assertThat(old.resolve("cairn-client-" + version + ".pom"))
           .hasContent("<version>" + version + "</version> 1-2-3");

@@ -95,6 +95,7 @@ final class MainTest {
         "ctl store label 4",
         "drill",
         "drill store-donw",
+        "drill store-down --data-dir .",
         "drill store-down --pd 127.0.0.1:1",
         "bench raw --gets many"
       })
@@ -124,7 +125,9 @@ final class MainTest {
   @Test
   void flagsOverrideTheFileAndArePrinted(@TempDir Path dir) throws IOException {
     var file = dir.resolve("store.toml");
-    Files.writeString(file, "[server]\naddr = \"h:1\"\nstatus-addr = \"h:2\"\n");
+    Files.writeString(
+        file,
+        "[server]\naddr = \"h:1\"\nstatus-addr = \"h:2\"\n[security]\nallow-plaintext = true\n");
     var code =
         cairn(
             "store",

@@ -80,13 +80,18 @@ final class ScriptSandbox {
     assertThat(path(name).toFile().setExecutable(true)).isTrue();
   }
 
-  private String exits(int code, String... arguments) throws IOException, InterruptedException {
+  /// Starts the shell. The process's output includes its errors.
+  Process start(String... arguments) throws IOException {
     var command = new ArrayList<>(List.of(path("tools/bash").toString()));
     command.addAll(List.of(arguments));
     var builder = new ProcessBuilder(command).directory(home.toFile()).redirectErrorStream(true);
     builder.environment().clear();
     builder.environment().putAll(environment);
-    var process = builder.start();
+    return builder.start();
+  }
+
+  private String exits(int code, String... arguments) throws IOException, InterruptedException {
+    var process = start(arguments);
     process.getOutputStream().close();
     var output = new String(process.getInputStream().readAllBytes(), UTF_8);
     assertThat(process.waitFor()).as(output).isEqualTo(code);

@@ -78,6 +78,7 @@ public final class Gateway implements AutoCloseable {
     this.latest =
         new LatestValues(
             config, mapping.nodes().stream().map(Mapping.Node::device).collect(Collectors.toSet()));
+    SecurityChecks.check(config);
     if (!config.mqtt().addr().isEmpty()) {
       add(MqttSource.NAME, new MqttSource(config.mqtt(), mapping, intake));
     }

@@ -9,6 +9,7 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.http.wire.ApiError;
 import dev.cairn.http.wire.ApiException;
 import dev.cairn.http.wire.HttpConnection;
+import dev.cairn.net.access.PlaintextCheck;
 import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
@@ -110,14 +111,21 @@ public final class HttpApiServer implements AutoCloseable {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID, "cannot resolve the host of " + config.listen());
     }
-    if (!config.authenticates() && !address.getAddress().isLoopbackAddress()) {
+    if (!config.authenticates()) {
+      requireLoopback(config.listen());
+    }
+    return address;
+  }
+
+  /// Checks the address of a server that does not authenticate. Throws [CairnException].
+  public static void requireLoopback(HostPort listen) {
+    if (!PlaintextCheck.isLoopback(listen.host())) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
           "without authentication the HTTP API listens only on loopback, not on "
-              + config.listen()
+              + listen
               + "; authentication needs a cluster with roles, and --ca-path, --cert-path and --key-path");
     }
-    return address;
   }
 
   /// Returns the URL once it serves. Throws [CairnException]; close the server then too.

@@ -161,7 +161,11 @@ final class RequestDispatcher {
               onUse.run();
               var _ = authenticator.caller(request.headers(), connection.session());
             };
-        watch(caller, new WatchStream(client.get(), connection, checkCaller), query, request);
+        watch(
+            caller,
+            new WatchStream(client.get(), connection, reserved, checkCaller),
+            query,
+            request);
       } else {
         var fields = Fields.of(Json.parse(body), route.fields());
         execute(

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.cairn.http.wire.ApiException;
 import dev.cairn.http.wire.CallerShares;
 import dev.cairn.http.wire.RequestMemory;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
 final class CallerSharesTest {
@@ -27,6 +28,27 @@ final class CallerSharesTest {
     shares.release("a", 60);
     shares.release("c", 7);
     assertCanTakeExactly("b", 40);
+  }
+
+  @Test
+  void theEventOfAWatchWaitsForItsTurn() throws InterruptedException {
+    shares.acquire("a", 50);
+    var event =
+        new FutureTask<>(() -> {
+          try (var memory = new RequestMemory(shares, "a")) {
+            memory.awaitEvent(RESERVE + 20);
+            return true;
+          }
+        });
+    var watch = Thread.ofPlatform().start(event);
+    while (watch.getState() != Thread.State.WAITING && watch.isAlive()) {
+      Thread.onSpinWait();
+    }
+    assertThat(event).isNotDone();
+    shares.release("a", 50);
+    watch.join();
+    assertThat(event.resultNow()).isTrue();
+    assertCanTakeExactly("a", 60);
   }
 
   @Test

@@ -250,6 +250,8 @@ final class RoutesTest {
     assertThat(events.size()).isGreaterThan(1);
     assertThat(events.stream().flatMap(event -> event.findValuesAsText("key").stream()))
         .containsExactly("wü/a", "wü/b", "wü/c");
+    assertThat(events.stream().flatMap(event -> event.findValuesAsText("existed").stream()))
+        .containsExactly("true", "false", "false");
     assertThat(api.watch(query, id.replace("@", "@1")))
         .singleElement()
         .asString()

@@ -12,11 +12,13 @@ import dev.cairn.cluster.control.Encryption;
 import dev.cairn.cluster.control.TomlText;
 import dev.cairn.cluster.control.Topology;
 import dev.cairn.cluster.plan.Server;
+import dev.cairn.net.access.PlaintextCheck;
 import dev.cairn.net.channel.HostPort;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.Container;
 import io.fabric8.kubernetes.api.model.ContainerBuilder;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.IntOrString;
 import io.fabric8.kubernetes.api.model.LabelSelector;
@@ -65,6 +67,7 @@ record Manifests(CairnCluster cluster) {
   static final String CONTAINER = "cairn";
   static final String CONFIG_FILE = "config.toml";
   static final String RECORD_FILE = "record.json";
+  static final String WATCHDOG_VARIABLE = "CAIRN_WATCHDOG";
   private static final String KIND = "cairn.dev/kind";
   static final String HOME = "/cairn";
   private static final int HTTP_PORT = 8379;
@@ -288,6 +291,8 @@ record Manifests(CairnCluster cluster) {
         .withRunAsNonRoot(true)
         .withRunAsUser(USER)
         .withFsGroup(USER)
+        // Otherwise each start would visit every file, and give the group access to it.
+        .withFsGroupChangePolicy("OnRootMismatch")
         .withNewSeccompProfile()
         .withType("RuntimeDefault")
         .endSeccompProfile()
@@ -309,6 +314,7 @@ record Manifests(CairnCluster cluster) {
         .withName("tls")
         .withNewSecret()
         .withSecretName(server.name())
+        .withDefaultMode(OWNER_AND_GROUP_READ)
         .endSecret()
         .endVolume();
     pod.addNewVolume()
@@ -317,6 +323,9 @@ record Manifests(CairnCluster cluster) {
         .withName(server.name())
         .endConfigMap()
         .endVolume();
+    if (server.isStore()) {
+      addWatchdog(pod);
+    }
     if (keys.hasKeyFile()) {
       mountKeys(pod, Encryption.KEY_DIRECTORY, keySecretName());
     }
@@ -383,6 +392,10 @@ record Manifests(CairnCluster cluster) {
         .withDrop("ALL")
         .endCapabilities()
         .endSecurityContext();
+    if (!cluster.getSpec().tls()) {
+      // Pods never listen on loopback, so `tls: false` is the user's permission.
+      container.addNewEnv().withName(PlaintextCheck.VARIABLE).withValue("true").endEnv();
+    }
     var volumes = new ArrayList<>(List.of("tls", "config"));
     if (!server.isHttp()) {
       container.addToEnv(VolumeGuard.variable());
@@ -406,6 +419,21 @@ record Manifests(CairnCluster cluster) {
           .endVolumeMount();
     }
     return container.build();
+  }
+
+  /// The watchdog kills a frozen store. A liveness probe that was as quick would also fail under
+  /// overload, so the probe remains for a container that is frozen with its watchdog.
+  private static void addWatchdog(PodSpecBuilder pod) {
+    // As process 1, the store could not be killed from within its container.
+    pod.withShareProcessNamespace(true)
+        .editFirstContainer()
+        // First, so that a variable in the spec replaces it.
+        .addToEnv(0, new EnvVar(WATCHDOG_VARIABLE, "on", null))
+        .editLivenessProbe()
+        // A frozen store does not react to SIGTERM.
+        .withTerminationGracePeriodSeconds(10L)
+        .endLivenessProbe()
+        .endContainer();
   }
 
   private Probe probe(Server server, String path, int failures) {

@@ -76,6 +76,14 @@ final class PodPlatform implements Platform {
         .map(record -> record.template().config());
   }
 
+  @Override
+  public boolean hasOtherRelease() {
+    return topology.servers().stream()
+        .flatMap(server -> inventory().installation(server).map(Installation::record).stream())
+        .anyMatch(
+            record -> !record.template().image().equals(manifests.cluster().getSpec().image()));
+  }
+
   /// Only the new image could check the configuration. A mistake stops the rollout at its first
   /// Pod.
   @Override

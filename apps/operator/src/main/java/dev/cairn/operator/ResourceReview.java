@@ -18,8 +18,7 @@ record ResourceReview(CairnCluster.Spec spec, Controller controller, Observation
   /// Sets the conditions Warning and HasTokens. Returns a [Step.Blocked] if no server may change.
   Optional<Step> run(Conditions conditions) {
     var findings = controller.review(seen);
-    var warnings = new ArrayList<>(Finding.texts(findings, Finding.Kind.WARNING));
-    warnings.addAll(Finding.texts(findings, Finding.Kind.DELETION));
+    var warnings = Finding.texts(findings, Finding.Kind.DELETION);
     conditions.set("Warning", !warnings.isEmpty(), "Reviewed", list(". ", warnings));
     reportTokens(conditions);
     var refusals = new ArrayList<>(removalsByOmission());

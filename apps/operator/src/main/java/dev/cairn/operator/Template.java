@@ -3,6 +3,7 @@ package dev.cairn.operator;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cluster.plan.Server;
+import dev.cairn.net.access.PlaintextCheck;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Quantity;
@@ -63,6 +64,7 @@ record Template(
         pod.getSpec().getServiceAccountName(),
         container.getEnv().stream()
             .filter(variable -> !variable.getName().equals(VolumeGuard.VARIABLE))
+            .filter(variable -> !variable.getName().equals(PlaintextCheck.VARIABLE))
             .toList(),
         container.getResources(),
         pod.getSpec().getNodeSelector(),

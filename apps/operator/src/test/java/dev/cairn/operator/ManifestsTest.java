@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.cluster.plan.Server;
+import dev.cairn.net.access.PlaintextCheck;
+import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
@@ -94,6 +96,38 @@ final class ManifestsTest {
             "apiVersion: v1\nkind: Pod\nstatus: {containerStatuses: [" + status + "]}", Pod.class);
     assertThat(Pods.staysUp(pod, start.plusSeconds(30))).isFalse();
     assertThat(Pods.staysUp(pod, start.plusSeconds(90))).isTrue();
+  }
+
+  @Test
+  void aStartLeavesTheModesOfTheVolumeAlone() {
+    assertThat(pod("true").getSpec().getSecurityContext().getFsGroupChangePolicy())
+        .isEqualTo("OnRootMismatch");
+  }
+
+  @Test
+  void onlyAClusterWithoutTlsAllowsPlaintext() {
+    var allowed = new EnvVar(PlaintextCheck.VARIABLE, "true", null);
+    assertThat(pod("false").getSpec().getContainers().getFirst().getEnv()).contains(allowed);
+    assertThat(pod("true").getSpec().getContainers().getFirst().getEnv()).doesNotContain(allowed);
+  }
+
+  @Test
+  void aStoreHasAWatchdogThatCanKillIt() {
+    var pod = pod("true").getSpec();
+    var container = pod.getContainers().getFirst();
+    assertThat(container.getEnv()).startsWith(new EnvVar("CAIRN_WATCHDOG", "on", null));
+    assertThat(pod.getShareProcessNamespace()).isTrue();
+    assertThat(container.getLivenessProbe().getTerminationGracePeriodSeconds())
+        .isLessThan(pod.getTerminationGracePeriodSeconds());
+  }
+
+  private static Pod pod(String tls) {
+    var yaml = JSON.asYaml(manifests("resources: {}", "null").cluster());
+    var manifests =
+        new Manifests(
+            JSON.unmarshal(yaml.replaceFirst("tls: \\w+", "tls: " + tls), CairnCluster.class));
+    return manifests.pod(
+        manifests.topology(null).servers().getLast(), template("resources: {}"), "", "");
   }
 
   /// The requests and the limits of a store.

@@ -2,6 +2,7 @@ package dev.cairn.client;
 
 import dev.cairn.client.internal.AsyncCalls;
 import dev.cairn.client.internal.raw.RawExecutor;
+import dev.cairn.client.internal.raw.RawExpiry;
 import dev.cairn.client.internal.raw.RawOperation;
 import java.time.Duration;
 import java.util.Collection;
@@ -61,6 +62,11 @@ public final class AsyncRawKv {
   /// See [RawKv#ttl(byte[])].
   public CompletableFuture<Optional<Duration>> ttl(byte[] key) {
     return start(requests.ttl(key));
+  }
+
+  /// Like [#ttl(byte[])], with the exact time. Not a public API.
+  public CompletableFuture<Optional<RawExpiry>> expiry(byte[] key) {
+    return start(requests.expiry(key));
   }
 
   /// See [RawKv#ttl(String)].
@@ -130,6 +136,12 @@ public final class AsyncRawKv {
   /// See [RawKv#batchPut(Map, Duration)].
   public CompletableFuture<@Nullable Void> batchPut(Map<String, String> pairs, Duration ttl) {
     return start(requests.batchPut(pairs, ttl));
+  }
+
+  /// Writes pairs with an exact expiry. TiKV's stores use its TTL instead. Not a public API.
+  public CompletableFuture<@Nullable Void> batchPutUntil(
+      Collection<KeyValue> pairs, RawExpiry expiry) {
+    return start(requests.batchPut(pairs, expiry));
   }
 
   /// See [RawKv#batchDelete(Collection)].

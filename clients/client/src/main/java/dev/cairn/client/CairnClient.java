@@ -61,7 +61,7 @@ public final class CairnClient implements AutoCloseable {
     var timeout = config.timeout();
     this.connection = connection;
     this.retryPolicy = retryPolicy;
-    this.calls = new AsyncCalls(timeout);
+    this.calls = new AsyncCalls(timeout, connection.timers());
     this.txnCluster = new RemoteTxnCluster(connection, keyspace.safePoint());
     var executor = new RawExecutor(router, new RawOptions(timeout, router.attemptTimeout(), false));
     this.rawCodec = keyspace.raw();
@@ -152,6 +152,11 @@ public final class CairnClient implements AutoCloseable {
     return new RawWatch(transactions, rawCodec, transport, range, options);
   }
 
+  /// Not a public API. The connection, which closes with the client.
+  public ClusterConnection connection() {
+    return connection;
+  }
+
   /// Short for [Transactions#transact].
   public <T extends @Nullable Object> T transact(Function<KvTransaction, T> body) {
     return transactions.transact(body);
@@ -196,8 +201,9 @@ public final class CairnClient implements AutoCloseable {
     return connection.stores().breakerStates();
   }
 
-  /// Waits up to five seconds for committed transactions to release their locks. Then it fails the
-  /// calls in progress, closes the connections and stops the threads. Closing again does nothing.
+  /// Waits for finished transactions to release their locks: up to five seconds, and for large ones
+  /// as long as they make progress. Then it fails the calls in progress, closes the connections and
+  /// stops the threads. Closing again does nothing.
   @Override
   public void close() {
     if (calls.beginClose()) {

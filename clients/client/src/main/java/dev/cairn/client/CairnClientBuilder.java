@@ -5,6 +5,7 @@ import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.internal.ConnectionConfig;
 import dev.cairn.client.internal.DefaultKeyspace;
 import dev.cairn.client.internal.MicrometerMetrics;
+import dev.cairn.client.internal.SharedEventLoops;
 import dev.cairn.client.policy.BackoffPolicy;
 import dev.cairn.client.policy.CircuitBreakerPolicy;
 import dev.cairn.client.policy.Durations;
@@ -12,6 +13,7 @@ import dev.cairn.client.policy.RetryPolicy;
 import dev.cairn.client.routing.ClientMetrics;
 import dev.cairn.client.routing.RequestPolicy;
 import dev.cairn.client.txn.TxnConfig;
+import dev.cairn.net.channel.AnyKeyspaceState;
 import dev.cairn.net.channel.ClientLabel;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
@@ -35,6 +37,10 @@ import org.jspecify.annotations.Nullable;
 /// The settings of a [CairnClient]. Invalid ones throw [IllegalArgumentException]. Not thread-safe.
 public final class CairnClientBuilder {
 
+  private static final String IO_THREAD_NAME = "cairn-client-io";
+  private static final SharedEventLoops SHARED_LOOPS =
+      new SharedEventLoops(
+          IO_THREAD_NAME, Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 4)));
   private static final int IO_THREADS_MAX = 256;
 
   private final List<String> endpoints;
@@ -49,7 +55,7 @@ public final class CairnClientBuilder {
   private TlsConfig tls = TlsConfig.NONE;
   private @Nullable ApiVersion apiVersion;
   private @Nullable String keyspace;
-  private int ioThreads = Math.max(1, Math.min(4, Runtime.getRuntime().availableProcessors() / 4));
+  private @Nullable Integer ioThreads;
   private @Nullable MeterRegistry registry;
   private String name = "default";
   private long fenceToken;
@@ -174,7 +180,8 @@ public final class CairnClientBuilder {
     return this;
   }
 
-  /// The number of network threads. Default: one for every four processors, from 1 to 4.
+  /// Gives the client this many network threads of its own. By default, the clients of a JVM share
+  /// one for every four processors, from 1 to 4.
   public CairnClientBuilder ioThreads(int ioThreads) {
     if (ioThreads < 1 || ioThreads > IO_THREADS_MAX) {
       throw new IllegalArgumentException(
@@ -217,7 +224,7 @@ public final class CairnClientBuilder {
     return this;
   }
 
-  /// Not a public API. Lets a tool that copies a cluster connect to a disabled keyspace.
+  /// Not a public API. Lets a tool that copies a cluster use a keyspace that is not enabled.
   public CairnClientBuilder allowDisabledKeyspace() {
     this.allowsDisabledKeyspace = true;
     return this;
@@ -229,6 +236,7 @@ public final class CairnClientBuilder {
     var keyspaceName = keyspaceName();
     var connectWithin = connectTimeout();
     var metrics = registry == null ? ClientMetrics.NONE : new MicrometerMetrics(registry, name);
+    var identity = caller == null ? ClientLabel.interceptor(name) : OnBehalfOf.interceptor(caller);
     var config =
         new ConnectionConfig(
             endpoints,
@@ -237,12 +245,13 @@ public final class CairnClientBuilder {
             new RequestPolicy(requestTimeout, backoff),
             breaker,
             metrics,
-            caller == null
-                ? List.of(ClientLabel.interceptor(name))
-                : List.of(OnBehalfOf.interceptor(caller)));
+            allowsDisabledKeyspace
+                ? List.of(identity, AnyKeyspaceState.interceptor())
+                : List.of(identity));
     var pdTimeout = Collections.max(List.of(timeout, connectWithin));
-    var connection =
-        ClusterConnection.connect(config, pdTimeout, EventLoops.open("cairn-client-io", ioThreads));
+    var loops =
+        ioThreads == null ? SHARED_LOOPS.acquire() : EventLoops.open(IO_THREAD_NAME, ioThreads);
+    var connection = ClusterConnection.connect(config, pdTimeout, loops);
     CairnClient client = null;
     try {
       if (!labels.isEmpty()) {

@@ -11,20 +11,21 @@ import org.jspecify.annotations.Nullable;
 public final class Change {
   private final ByteString key;
   private final @Nullable ByteString value;
-  private final ByteString oldValue;
+  private final @Nullable ByteString oldValue;
   private final long startTimestamp;
 
   Change(Row row, KeyCodec codec) {
     this.key = codec.toUser(row.getKey());
     this.value = row.getOpType() == Row.OpType.PUT ? row.getValue() : null;
-    this.oldValue = row.getOldValue();
+    this.oldValue =
+        row.getOldValue().isEmpty() && !row.getCairnHasEmptyOldValue() ? null : row.getOldValue();
     this.startTimestamp = row.getStartTs();
   }
 
   Change(KeyValue pair) {
     this.key = ByteString.copyFrom(pair.key());
     this.value = ByteString.copyFrom(pair.value());
-    this.oldValue = ByteString.EMPTY;
+    this.oldValue = null;
     this.startTimestamp = 0;
   }
 
@@ -48,14 +49,14 @@ public final class Change {
     return Optional.ofNullable(value).map(bytes -> Bytes.text(bytes, "value"));
   }
 
-  /// A copy of the previous value; empty if there was none, if it had no bytes, or in a snapshot.
+  /// A copy of the previous value; empty if the key did not exist, and in a snapshot.
   public Optional<byte[]> oldValue() {
-    return oldValue.isEmpty() ? Optional.empty() : Optional.of(oldValue.toByteArray());
+    return Optional.ofNullable(oldValue).map(ByteString::toByteArray);
   }
 
   /// Like [#oldValue], as text.
   public Optional<String> oldValueString() {
-    return oldValue.isEmpty() ? Optional.empty() : Optional.of(Bytes.text(oldValue, "value"));
+    return Optional.ofNullable(oldValue).map(bytes -> Bytes.text(bytes, "value"));
   }
 
   /// Identifies its transaction; 0 in a snapshot.

@@ -116,10 +116,11 @@ public final class Functions {
   public Scan scan(Range range, ValueFilter filter) {
     var tests = Objects.requireNonNull(filter, "filter is null").tests;
     return new Scan(
-        (cursor, limit) -> {
-          calls.checkOpen();
-          return commands.scanPage(cursor, limit, tests);
-        },
+        start ->
+            (cursor, limit) -> {
+              calls.checkOpen();
+              return commands.scanPage(cursor, limit, tests);
+            },
         codec,
         calls,
         range);

@@ -63,8 +63,7 @@ record Keyspace(KeyCodec raw, KeyCodec txn, Supplier<CompletableFuture<Long>> sa
           ? new UnavailableException(message, e)
           : new RejectedException(message, e);
     }
-    if (meta.getState() != KeyspaceState.ENABLED
-        && !(allowsDisabled && meta.getState() == KeyspaceState.DISABLED)) {
+    if (meta.getState() != KeyspaceState.ENABLED && !allowsDisabled) {
       throw new RejectedException("the keyspace '" + name + "' is " + meta.getState(), null);
     }
     return meta;

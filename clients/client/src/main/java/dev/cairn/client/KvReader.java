@@ -1,6 +1,8 @@
 package dev.cairn.client;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.client.internal.CallRunner;
+import dev.cairn.client.internal.CallRunner.Lane;
 import dev.cairn.client.internal.TxnContext;
 import dev.cairn.client.routing.ScanCursor;
 import java.util.ArrayList;
@@ -11,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
-import kvproto.kvrpcpb.KvPair;
 
 /// The reads that a [KvSnapshot] and a [KvTransaction] have in common.
 
@@ -25,8 +26,8 @@ public abstract sealed class KvReader permits KvSnapshot, KvTransaction {
   /// The values of the wire keys that exist.
   abstract Map<ByteString, ByteString> read(List<ByteString> keys);
 
-  /// The first `limit` pairs of the cursor's range.
-  abstract List<KvPair> read(ScanCursor cursor, int limit);
+  /// Starts an iteration over the cursor's range.
+  abstract Scan.PageSource startScan(ScanCursor start);
 
   /// Throws [IllegalStateException] if it cannot be used any more.
   abstract void checkUsable();
@@ -86,20 +87,11 @@ public abstract sealed class KvReader permits KvSnapshot, KvTransaction {
     return Collections.unmodifiableList(pairs);
   }
 
-  /// Returns a lazy scan of a range.
+  /// Returns a lazy scan of a range. An iteration sees the transaction's writes from before its
+  /// start, and no later ones.
   public final Scan scan(Range range) {
     checkUsable();
-    return new Scan(this::nextPage, context.codec(), context.calls(), range);
-  }
-
-  private List<KvPair> nextPage(ScanCursor cursor, int limit) {
-    var pairs = call("txn scan", () -> read(cursor, limit));
-    if (pairs.size() < limit) {
-      cursor.finish();
-    } else {
-      cursor.skipThrough(pairs.get(limit - 1).getKey());
-    }
-    return pairs;
+    return new Scan(this::startScan, context.codec(), calls(), range);
   }
 
   final <T> T call(String operation, Supplier<T> call) {
@@ -107,9 +99,16 @@ public abstract sealed class KvReader permits KvSnapshot, KvTransaction {
     return context.call(operation, call);
   }
 
-  final <T> CompletableFuture<T> submit(Supplier<T> call) {
+  private CallRunner calls() {
+    return this instanceof KvTransaction ? context.calls().forOpenTransaction() : context.calls();
+  }
+
+  private <T> CompletableFuture<T> submit(Supplier<T> call) {
     checkUsable();
-    return context.calls().submit(call);
+    // A transaction is not thread-safe, so its future must not end while the call runs.
+    var deadline =
+        this instanceof KvTransaction ? null : context.router().deadlineIn(context.timeout());
+    return calls().submit(Lane.READ, deadline, call);
   }
 
   final ByteString key(byte[] key) {

@@ -8,7 +8,6 @@ import dev.cairn.client.txn.Snapshot;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import kvproto.kvrpcpb.KvPair;
 
 /// A read-only view of everything committed at or before one timestamp. It takes no locks and needs
 /// no closing. Thread-safe.
@@ -40,8 +39,9 @@ public final class KvSnapshot extends KvReader {
   }
 
   @Override
-  List<KvPair> read(ScanCursor cursor, int limit) {
-    return snapshot.scan(cursor.low(), cursor.high(), limit, cursor.isReverse());
+  Scan.PageSource startScan(ScanCursor start) {
+    return (cursor, limit) ->
+        call("txn scan", () -> snapshot.scanPage(cursor, limit)).consume(cursor);
   }
 
   @Override

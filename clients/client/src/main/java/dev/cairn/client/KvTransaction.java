@@ -1,6 +1,7 @@
 package dev.cairn.client;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.client.internal.CallRunner.Lane;
 import dev.cairn.client.internal.TxnContext;
 import dev.cairn.client.policy.Durations;
 import dev.cairn.client.routing.ScanCursor;
@@ -44,8 +45,8 @@ public final class KvTransaction extends KvReader implements AutoCloseable {
   /// The current values of the keys that it has locked or written; empty for a missing key.
   private final Map<ByteString, Optional<ByteString>> ownValues = new HashMap<>();
 
-  /// The latest values of the keys that it has locked but not written. Scans return these: a write
-  /// to a locked key has no conflict check, so one based on the snapshot could lose an update.
+  /// The values that its locked keys had when it locked them. Scans return these: a write to a
+  /// locked key has no conflict check, so one based on the snapshot could lose an update.
   private final NavigableMap<ByteString, Mutation> lockedValues =
       new TreeMap<>(ByteString.unsignedLexicographicalComparator());
 
@@ -135,7 +136,6 @@ public final class KvTransaction extends KvReader implements AutoCloseable {
       var unused = getForUpdate(key);
     }
     ownValues.put(key, Optional.ofNullable(value));
-    lockedValues.remove(key);
     if (value == null) {
       transaction.delete(key);
     } else {
@@ -156,7 +156,10 @@ public final class KvTransaction extends KvReader implements AutoCloseable {
   public CompletableFuture<Long> commitAsync() {
     checkUsable();
     var commit =
-        context.calls().submit(() -> context.call("txn commit", transaction::commitOrThrow));
+        context
+            .calls()
+            .submit(
+                Lane.COMMIT, null, () -> context.call("txn commit", transaction::commitOrThrow));
     // From here on a close must not roll it back.
     isFinished = true;
     return commit.whenComplete((timestamp, failed) -> transaction.rollback());
@@ -186,16 +189,34 @@ public final class KvTransaction extends KvReader implements AutoCloseable {
   }
 
   @Override
-  List<KvPair> read(ScanCursor cursor, int limit) {
-    lockContendedKeys(List.of());
-    hasScanned = true;
-    return ScanOverlay.merge(
-        lockedValues,
-        cursor.low(),
-        cursor.high(),
-        cursor.isReverse(),
-        limit,
-        count -> transaction.scan(cursor.low(), cursor.high(), count, cursor.isReverse()));
+  Scan.PageSource startScan(ScanCursor start) {
+    var changes = new TreeMap<>(ScanOverlay.within(lockedValues, start.low(), start.high()));
+    changes.putAll(transaction.writesWithin(start.low(), start.high()));
+    return new Scan.PageSource() {
+      @Override
+      public List<KvPair> next(ScanCursor cursor, int limit) {
+        return call(
+                "txn scan",
+                () -> {
+                  lockContendedKeys(List.of());
+                  hasScanned = true;
+                  return transaction.scanPage(changes, cursor, limit);
+                })
+            .consume(cursor);
+      }
+
+      // A key that the loop has locked gets its latest value, also within a fetched page.
+      @Override
+      public @Nullable KvPair current(KvPair fetched) {
+        var locked = lockedValues.get(fetched.getKey());
+        if (locked == null || changes.containsKey(fetched.getKey())) {
+          return fetched;
+        }
+        return locked.getOp() == Op.Put
+            ? fetched.toBuilder().setValue(locked.getValue()).build()
+            : null;
+      }
+    };
   }
 
   /// A key that was written without a lock stays unlocked: locking it would skip its conflict

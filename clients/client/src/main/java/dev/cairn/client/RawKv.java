@@ -185,7 +185,8 @@ public final class RawKv {
   private Scan scan(Range range, boolean keysOnly) {
     calls.checkOpen();
     return new Scan(
-        (cursor, limit) -> await(commands.scanPage(cursor, limit, keysOnly)).consume(cursor),
+        start ->
+            (cursor, limit) -> await(commands.scanPage(cursor, limit, keysOnly)).consume(cursor),
         codec,
         calls,
         range);

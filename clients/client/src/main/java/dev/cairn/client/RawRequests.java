@@ -2,6 +2,7 @@ package dev.cairn.client;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.client.internal.raw.RawCommands;
+import dev.cairn.client.internal.raw.RawExpiry;
 import dev.cairn.client.internal.raw.RawOperation;
 import dev.cairn.client.routing.KeyCodec;
 import java.time.Duration;
@@ -51,11 +52,15 @@ final class RawRequests {
   }
 
   RawOperation<Optional<Duration>> ttl(byte[] key) {
-    return commands.ttl(key(key));
+    return commands.expiry(key(key)).map(expiry -> expiry.map(RawExpiry::ttl));
   }
 
   RawOperation<Optional<Duration>> ttl(String key) {
-    return commands.ttl(key(key));
+    return commands.expiry(key(key)).map(expiry -> expiry.map(RawExpiry::ttl));
+  }
+
+  RawOperation<Optional<RawExpiry>> expiry(byte[] key) {
+    return commands.expiry(key(key));
   }
 
   RawOperation<@Nullable Void> delete(byte[] key) {
@@ -106,6 +111,15 @@ final class RawRequests {
 
   RawOperation<@Nullable Void> batchPut(Map<String, String> pairs, Duration ttl) {
     return write(pairsOf(pairs), seconds(ttl));
+  }
+
+  RawOperation<@Nullable Void> batchPut(Collection<KeyValue> pairs, RawExpiry expiry) {
+    return commands.batchPut(
+        pairs.stream()
+            .map(
+                pair -> pair.toWire(codec).toBuilder().setCairnExpiry(expiry.unixSeconds()).build())
+            .toList(),
+        expiry.ttl().toSeconds());
   }
 
   RawOperation<@Nullable Void> batchDelete(Collection<byte[]> keys) {

@@ -7,8 +7,12 @@ import dev.cairn.client.feed.RawFeedReader;
 import dev.cairn.client.internal.TxnContext;
 import dev.cairn.client.routing.KeyCodec;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
+import kvproto.cairnpb.CallReceipt;
 import kvproto.cdcpb.RawEvent;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +41,7 @@ public final class RawWatch implements AutoCloseable {
   private final KeyCodec codec;
   private final FeedTransport transport;
   private final RawFeedReader reader;
+  private final @Nullable Consumer<CallReceipt> receipts;
   private @Nullable RejectedException failure;
   private long checkpoint;
   private volatile boolean isClosed;
@@ -57,9 +62,11 @@ public final class RawWatch implements AutoCloseable {
     this.context = transactions.context();
     this.codec = codec;
     this.transport = transport;
+    this.receipts = options.receipts;
     this.reader =
         options.hasSnapshot
-            ? RawFeedReader.withImages(context, codec, transport, keys, transactions.timestamp())
+            ? RawFeedReader.withImages(
+                context, codec, transport, keys, transactions.timestamp(), receipts != null)
             : RawFeedReader.fromNow(context, codec, transport, keys, transactions.timestamp());
   }
 
@@ -81,8 +88,16 @@ public final class RawWatch implements AutoCloseable {
     }
     long advanced = reader.checkpoint() > checkpoint ? reader.checkpoint() : 0;
     checkpoint = reader.checkpoint();
-    return Optional.of(
-        new RawChangeSet(reader.take().stream().map(this::toChange).toList(), advanced));
+    var changes = new ArrayList<RawChange>();
+    for (var change : reader.take()) {
+      if (!change.hasReceipt()) {
+        changes.add(toChange(change));
+      } else if (receipts != null) {
+        var receipt = change.getReceipt();
+        receipts.accept(receipt.toBuilder().setKey(codec.toUser(receipt.getKey())).build());
+      }
+    }
+    return Optional.of(new RawChangeSet(List.copyOf(changes), advanced));
   }
 
   /// A timestamp from PD. The sets so far reflect every write in the range that was acknowledged
@@ -124,7 +139,8 @@ public final class RawWatch implements AutoCloseable {
           new RawChange.Image(
               toRange(change.getImage().getRange()),
               change.getImage().getPairsList().stream().map(this::toPut).toList());
-      case KIND_NOT_SET -> throw new IllegalStateException("the reader passed an unknown change");
+      case RECEIPT, KIND_NOT_SET ->
+          throw new IllegalStateException("the reader passed an unknown change");
     };
   }
 

@@ -2,6 +2,7 @@ package dev.cairn.client;
 
 import dev.cairn.client.internal.CallRunner;
 import dev.cairn.client.routing.KeyCodec;
+import dev.cairn.client.routing.PageLimit;
 import dev.cairn.client.routing.ScanCursor;
 import java.util.Collections;
 import java.util.Iterator;
@@ -11,9 +12,11 @@ import java.util.Objects;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import kvproto.kvrpcpb.KvPair;
+import org.jspecify.annotations.Nullable;
 
 /// A lazy scan of a range, in key order. Immutable; each iteration starts anew.
 ///
@@ -23,26 +26,31 @@ import kvproto.kvrpcpb.KvPair;
 
 public final class Scan implements Iterable<KeyValue> {
   private static final int PAGE_FIRST = 64;
-  private static final int PAGE_MAX = 8_192;
-  private static final long PAGE_BYTES = 2 << 20;
   private static final int GROWTH = 4;
 
-  /// Reads the pages of a scan.
+  /// Reads the pages of one iteration.
   interface PageSource {
-    /// Reads at most `limit` pairs and moves the cursor. It may return none before the end.
+    /// Reads at most `limit` pairs, of a limited size, and moves the cursor. It may return none
+    /// before the end.
     List<KvPair> next(ScanCursor cursor, int limit);
+
+    /// What to return for a pair of a page when its turn comes; null for nothing.
+    default @Nullable KvPair current(KvPair fetched) {
+      return fetched;
+    }
   }
 
-  private final PageSource source;
+  private final Function<ScanCursor, PageSource> sources;
   private final KeyCodec codec;
   private final CallRunner calls;
   private final Range range;
   private final boolean reverse;
   private final long limit;
 
-  Scan(PageSource source, KeyCodec codec, CallRunner calls, Range range) {
+  /// @param sources called at the start of each iteration, with its cursor
+  Scan(Function<ScanCursor, PageSource> sources, KeyCodec codec, CallRunner calls, Range range) {
     this(
-        source,
+        sources,
         codec,
         calls,
         Objects.requireNonNull(range, "range is null"),
@@ -51,13 +59,13 @@ public final class Scan implements Iterable<KeyValue> {
   }
 
   private Scan(
-      PageSource source,
+      Function<ScanCursor, PageSource> sources,
       KeyCodec codec,
       CallRunner calls,
       Range range,
       boolean reverse,
       long limit) {
-    this.source = source;
+    this.sources = sources;
     this.codec = codec;
     this.calls = calls;
     this.range = range;
@@ -67,7 +75,7 @@ public final class Scan implements Iterable<KeyValue> {
 
   /// A scan of the same range from its last key to its first.
   public Scan reverse() {
-    return new Scan(source, codec, calls, range, true, limit);
+    return new Scan(sources, codec, calls, range, true, limit);
   }
 
   /// A scan that ends after `count` pairs.
@@ -75,7 +83,7 @@ public final class Scan implements Iterable<KeyValue> {
     if (count < 0) {
       throw new IllegalArgumentException("the limit must not be negative, but is " + count);
     }
-    return new Scan(source, codec, calls, range, reverse, count);
+    return new Scan(sources, codec, calls, range, reverse, count);
   }
 
   @Override
@@ -102,37 +110,38 @@ public final class Scan implements Iterable<KeyValue> {
 
   private final class Pages implements Iterator<KeyValue> {
     private final ScanCursor cursor = range.cursor(codec, reverse);
+    private final PageSource source = sources.apply(cursor);
+    private @Nullable KvPair next;
     private Iterator<KvPair> page = Collections.emptyIterator();
     private long remaining = limit;
     private int pageSize = PAGE_FIRST;
 
     @Override
     public boolean hasNext() {
-      while (!page.hasNext() && remaining > 0 && !cursor.isDone()) {
-        var pairs = source.next(cursor, (int) Math.min(pageSize, remaining));
-        remaining -= pairs.size();
-        page = pairs.iterator();
-        resize(pairs);
+      while (next == null && remaining > 0 && (page.hasNext() || !cursor.isDone())) {
+        if (page.hasNext()) {
+          next = source.current(page.next());
+        } else {
+          // Frees the last page before the next one arrives.
+          page = Collections.emptyIterator();
+          var pairs = source.next(cursor, (int) Math.min(pageSize, remaining));
+          page = pairs.iterator();
+          // Grows with the pairs that the caller has taken.
+          pageSize = Math.min(PageLimit.PAIRS_MAX, Math.max(pageSize, GROWTH * pairs.size()));
+        }
       }
-      return page.hasNext();
-    }
-
-    /// Aims at pages of [#PAGE_BYTES], and grows with the pairs that the caller has taken.
-    private void resize(List<KvPair> pairs) {
-      if (!pairs.isEmpty()) {
-        long bytes = 1 + pairs.stream().mapToLong(KvPair::getSerializedSize).sum();
-        long fitting = Math.max(1, PAGE_BYTES * pairs.size() / bytes);
-        pageSize =
-            (int) Math.min(fitting, Math.min(PAGE_MAX, Math.max(pageSize, GROWTH * pairs.size())));
-      }
+      return next != null;
     }
 
     @Override
     public KeyValue next() {
-      if (!hasNext()) {
+      var pair = hasNext() ? next : null;
+      if (pair == null) {
         throw new NoSuchElementException("the scan has ended");
       }
-      return KeyValue.fromWire(page.next(), codec);
+      next = null;
+      remaining--;
+      return KeyValue.fromWire(pair, codec);
     }
   }
 }

@@ -4,6 +4,7 @@ import dev.cairn.base.tso.Timestamps;
 import dev.cairn.base.tso.UnixTimes;
 import dev.cairn.client.error.ConflictException;
 import dev.cairn.client.error.DeadlockException;
+import dev.cairn.client.internal.CallRunner.Lane;
 import dev.cairn.client.internal.TxnContext;
 import dev.cairn.client.policy.Durations;
 import dev.cairn.client.policy.ReadMode;
@@ -74,19 +75,27 @@ public final class Transactions {
     return retryConflicts(this::beginSerializable, body.getClass(), body);
   }
 
-  /// Like [#transact], on a thread of the client.
+  /// Like [#transact], on a thread of the client. The client's timeout applies to the whole call,
+  /// including the time that `body` takes.
   public <T> CompletableFuture<T> transactAsync(Function<KvTransaction, T> body) {
-    return context.calls().submit(() -> transact(body));
+    return submit(limited -> limited.transact(body));
   }
 
   /// Like [#transactPessimistic], on a thread of the client.
   public <T> CompletableFuture<T> transactPessimisticAsync(Function<KvTransaction, T> body) {
-    return context.calls().submit(() -> transactPessimistic(body));
+    return submit(limited -> limited.transactPessimistic(body));
   }
 
   /// Like [#transactSerializable], on a thread of the client.
   public <T> CompletableFuture<T> transactSerializableAsync(Function<KvTransaction, T> body) {
-    return context.calls().submit(() -> transactSerializable(body));
+    return submit(limited -> limited.transactSerializable(body));
+  }
+
+  private <T> CompletableFuture<T> submit(Function<Transactions, T> call) {
+    var deadline = context.router().deadlineIn(context.timeout());
+    return context
+        .calls()
+        .submit(Lane.NEW, deadline, () -> call.apply(new Transactions(context.within(deadline))));
   }
 
   /// Like [#transact], for a body without a result.

@@ -130,11 +130,15 @@ final class BusyCarriersTest {
   }
 
   @Test
-  void aLeaseEndsAfterItsClientIsClosed() {
+  void aLeaseEndsWithItsClient() {
     var client = cluster.connect();
-    var lease = shortLease(client);
-    client.close();
+    var lease =
+        Locks.of(client.txn(), "ann")
+            .withLease(Duration.ofHours(1))
+            .tryAcquire("job")
+            .orElseThrow();
     try (var _ = new BusyCarriers()) {
+      client.close();
       until(lease.whenEnded()::isDone);
       assertThat(lease.isHeld()).isFalse();
     }

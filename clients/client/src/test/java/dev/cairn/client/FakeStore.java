@@ -15,6 +15,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import kvproto.errorpb.Error;
+import kvproto.kvrpcpb.PrewriteRequest;
+import kvproto.kvrpcpb.PrewriteResponse;
 import kvproto.kvrpcpb.RawBatchPutResponse;
 import kvproto.kvrpcpb.RawPutResponse;
 import kvproto.kvrpcpb.ScanLockRequest;
@@ -107,6 +109,10 @@ final class FakeStore extends TikvGrpc.TikvImplBase {
     requests.add(Request.newBuilder().setScanLock(request).build());
     FakeServer.respond(observer, ScanLockResponse.getDefaultInstance());
   }
+
+  /// Only a large prewrite has an RPC of its own. It gets no response.
+  @Override
+  public void kvPrewrite(PrewriteRequest request, StreamObserver<PrewriteResponse> observer) {}
 
   /// The gRPC health service, with messages of the same encoding.
   ServerServiceDefinition health() {

@@ -1,14 +1,11 @@
 package dev.cairn.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
-import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.internal.TxnContext;
 import dev.cairn.client.routing.KeyCodec;
-import dev.cairn.client.routing.ResponseBudget;
 import dev.cairn.client.txn.LockSweep;
 import dev.cairn.client.txn.Rpc;
 import dev.cairn.client.txn.TxnCluster;
@@ -23,7 +20,6 @@ import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import kvproto.kvrpcpb.KvPair;
@@ -197,9 +193,9 @@ final class RoundTripsTest {
     assertThat(2 * steps + cluster.pd.regionScans.get()).isLessThanOrEqualTo(30);
     assertThat(pairsRead).hasValue(REGIONS);
     assertThat(cluster.store.requests)
-        .as("requests without a limit in bytes")
+        .as("requests that are not speculative")
         .map(request -> isRaw ? request.getRawScan().getContext() : request.getScan().getContext())
-        .filteredOn(context -> context.getCairnResponseBytesMax() == 0)
+        .filteredOn(context -> context.getCairnResponseBytesMax() > 4 << 20)
         .hasSize((int) steps);
   }
 
@@ -232,23 +228,6 @@ final class RoundTripsTest {
     keys.add(bound(3) + "y");
     var _ = scanSteps(isRaw, scan -> scan.limit(2), keys.stream().limit(2).toList());
     assertThat(cluster.store.requests).hasSizeGreaterThan(4);
-  }
-
-  @Test
-  void aBudgetEndsEveryKindOfLargeRead() {
-    var client = cluster.connect();
-    var all = keys.toArray(String[]::new);
-    List<Supplier<Integer>> reads =
-        List.of(
-            () -> client.raw().batchGet(all).size(),
-            () -> client.txn().snapshot().batchGet(all).size(),
-            () -> client.raw().scan(Range.all()).toList().size(),
-            () -> client.txn().snapshot().scan(Range.all()).toList().size());
-    for (var read : reads) {
-      assertThatThrownBy(() -> ResponseBudget.within(1_000, read))
-          .isInstanceOf(RejectedException.class);
-      assertThat(ResponseBudget.within(10_000, read)).isEqualTo(REGIONS);
-    }
   }
 
   /// A raw scan makes one call for each step.

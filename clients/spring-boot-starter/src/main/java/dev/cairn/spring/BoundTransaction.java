@@ -10,6 +10,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 final class BoundTransaction extends ResourceHolderSupport {
   final KvTransaction transaction;
   final boolean isReadOnly;
+  final boolean isSerializable;
 
   /// It stays bound during the callbacks that follow a commit or rollback.
   boolean isCompleted;
@@ -19,7 +20,8 @@ final class BoundTransaction extends ResourceHolderSupport {
   /// Whether those callbacks have ended too.
   boolean isReleased;
 
-  BoundTransaction(KvTransaction transaction, boolean isReadOnly) {
+  BoundTransaction(KvTransaction transaction, boolean isReadOnly, boolean isSerializable) {
+    this.isSerializable = isSerializable;
     this.transaction = transaction;
     this.isReadOnly = isReadOnly;
   }

@@ -11,6 +11,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.transaction.HeuristicCompletionException;
+import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionTimedOutException;
 import org.springframework.transaction.UnexpectedRollbackException;
@@ -64,8 +65,11 @@ public final class CairnTransactionManager extends AbstractPlatformTransactionMa
 
   @Override
   protected void doBegin(Object participation, TransactionDefinition definition) {
-
-    var bound = new BoundTransaction(begin(definition), definition.isReadOnly());
+    var bound =
+        new BoundTransaction(
+            begin(definition),
+            definition.isReadOnly(),
+            definition.isReadOnly() || modeOf(definition) == TransactionMode.SERIALIZABLE);
     int timeout = determineTimeout(definition);
     if (timeout != TransactionDefinition.TIMEOUT_DEFAULT) {
       bound.setTimeoutInSeconds(timeout);
@@ -84,13 +88,32 @@ public final class CairnTransactionManager extends AbstractPlatformTransactionMa
     if (definition.isReadOnly()) {
       return client.txn().begin();
     }
-    boolean isSerializable =
-        definition.getIsolationLevel() == TransactionDefinition.ISOLATION_SERIALIZABLE;
-    return switch (isSerializable ? TransactionMode.SERIALIZABLE : mode) {
+    return switch (modeOf(definition)) {
       case PESSIMISTIC -> client.txn().beginPessimistic();
       case OPTIMISTIC -> client.txn().begin();
       case SERIALIZABLE -> client.txn().beginSerializable();
     };
+  }
+
+  private TransactionMode modeOf(TransactionDefinition definition) {
+    return asksForSerializable(definition) ? TransactionMode.SERIALIZABLE : mode;
+  }
+
+  private static boolean asksForSerializable(TransactionDefinition definition) {
+    return definition.getIsolationLevel() == TransactionDefinition.ISOLATION_SERIALIZABLE;
+  }
+
+  /// Refuses a serializable method that would join a transaction with a weaker isolation.
+  @Override
+  protected void prepareSynchronization(
+      DefaultTransactionStatus status, TransactionDefinition definition) {
+    if (status.hasTransaction()
+        && asksForSerializable(definition)
+        && !bound(status).isSerializable) {
+      throw new IllegalTransactionStateException(
+          "a method with isolation SERIALIZABLE cannot join a transaction that is not serializable; give the outermost method that isolation");
+    }
+    super.prepareSynchronization(status, definition);
   }
 
   @Override

@@ -40,12 +40,21 @@ public abstract class LockedDirectory implements MarkedDirectory, AutoCloseable 
       this.lock = disk.lock(path);
       try {
         checkMarker(disk, kind, firstVersion);
+        makePrivate(disk, path);
       } catch (IOException | RuntimeException e) {
         lock.close();
         throw e;
       }
     } catch (IOException e) {
       throw diskFailure(path, e);
+    }
+  }
+
+  /// Includes the entries, because the directory may be a mount point that belongs to root.
+  private static void makePrivate(Disk disk, Path directory) throws IOException {
+    disk.makePrivate(directory);
+    for (var name : disk.list(directory)) {
+      disk.makePrivate(directory.resolve(name));
     }
   }
 

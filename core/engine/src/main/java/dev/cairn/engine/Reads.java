@@ -21,4 +21,10 @@ public interface Reads {
   /// A cursor over the pairs of the range, not yet positioned. It sees the state as of this call.
   /// Must be closed.
   Cursor cursor(ColumnFamily family, KeyRange range);
+
+  /// The same for a search among small records that keeps at most one for each key of a request.
+  /// What it passes over does not count towards the request's memory.
+  default Cursor searchCursor(ColumnFamily family, KeyRange range) {
+    return cursor(family, range);
+  }
 }

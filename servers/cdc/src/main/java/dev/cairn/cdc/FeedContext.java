@@ -10,10 +10,12 @@ import dev.cairn.mvcc.record.PairClassifier;
 import dev.cairn.store.Store;
 import dev.cairn.store.flow.BufferQuota;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /// What the parts of one [FeedWorker] share.
 ///
-/// @param observed limits locks and unprocessed writes
+/// @param observed limits unprocessed writes
+/// @param lastTimestamp the latest one from PD; 0 if there is none
 /// @param clusterTime decides which raw pairs have expired
 record FeedContext(
     Store store,
@@ -21,6 +23,7 @@ record FeedContext(
     ConcurrencyManager locks,
     FeedLimits limits,
     BufferQuota observed,
+    LongSupplier lastTimestamp,
     Clock clock,
     Clock clusterTime,
     Loop loop) {

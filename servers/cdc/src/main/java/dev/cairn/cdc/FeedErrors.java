@@ -72,6 +72,12 @@ final class FeedErrors {
     return error.build();
   }
 
+  static Error ended(FeedEnd end) {
+    var error = refused(end.reason()).toBuilder();
+    error.getCompatibilityBuilder().setCairnLastTs(end.lastTs());
+    return error.build();
+  }
+
   /// `compatibility` is the only error that has a text and that clients do not retry.
   static Error refused(String reason) {
     return Error.newBuilder()

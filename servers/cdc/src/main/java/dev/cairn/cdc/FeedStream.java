@@ -5,6 +5,7 @@ import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import kvproto.cdcpb.ChangeDataEvent;
 import kvproto.cdcpb.Error;
 import kvproto.cdcpb.Event;
@@ -33,6 +34,7 @@ public final class FeedStream {
   private Progress progress = Progress.NONE;
   private boolean isClosed;
   private boolean awaitsRequest;
+  private boolean isSendingScan;
 
   /// What the client has not been told about the resolved timestamps.
   enum Progress {
@@ -44,11 +46,17 @@ public final class FeedStream {
 
   private enum Kind {
     ROWS,
+    RAW,
     PROGRESS,
     ERROR
   }
 
-  private record Queued(ChangeDataEvent message, Kind kind, long bytes) {}
+  /// @param isScanned whether it holds nothing but the result of a scan
+  private record Queued(ChangeDataEvent message, Kind kind, boolean isScanned, long bytes) {
+    boolean hasChanges() {
+      return kind == Kind.ROWS || kind == Kind.RAW;
+    }
+  }
 
   private record Group(long request, long ts) {}
 
@@ -74,6 +82,11 @@ public final class FeedStream {
 
   boolean heeds(HistoryBreak.Cause cause) {
     return features != null && features.heeds(cause);
+  }
+
+  /// Whether a message can give the resolved ts of a single subscription.
+  boolean resolvesEachSubscription() {
+    return isMultiplexed && features != null && features.batchesResolvedTs();
   }
 
   List<FeedSubscription> subscriptions() {
@@ -107,7 +120,7 @@ public final class FeedStream {
   }
 
   void sendRows(FeedSubscription.Id id, Event.Entries rows) {
-    sendChanges(event(id).setEntries(rows), rows.getEntriesCount());
+    sendChanges(event(id).setEntries(rows), Kind.ROWS, rows.getEntriesCount());
   }
 
   void sendRaw(FeedSubscription.Id id, RawEvent raw) {
@@ -115,12 +128,30 @@ public final class FeedStream {
     for (var change : raw.getChangesList()) {
       rows += change.hasImage() ? change.getImage().getPairsCount() : 1;
     }
-    sendChanges(event(id).setCairnRaw(raw), rows);
+    sendChanges(event(id).setCairnRaw(raw), Kind.RAW, rows);
   }
 
-  private void sendChanges(Event.Builder event, int rows) {
+  /// Runs `sender`, whose messages come from a scan.
+  void sendScanned(Runnable sender) {
+    isSendingScan = true;
+    try {
+      sender.run();
+    } finally {
+      isSendingScan = false;
+    }
+  }
+
+  /// Sends a resolved ts that depends only on the messages of the subscription's scan.
+  void sendScannedTs(FeedSubscription.Id id, long ts) {
+    var resolved =
+        ResolvedTs.newBuilder().setRequestId(id.request()).addRegions(id.region()).setTs(ts);
+    var message = ChangeDataEvent.newBuilder().setResolvedTs(resolved).build();
+    sendScanned(() -> enqueue(message, Kind.PROGRESS, 0));
+  }
+
+  private void sendChanges(Event.Builder event, Kind kind, int rows) {
     all.onRows(rows);
-    enqueue(message(event), Kind.ROWS, rows);
+    enqueue(message(event), kind, rows);
     all.enforceQuota();
   }
 
@@ -186,8 +217,9 @@ public final class FeedStream {
     }
     long bytes =
         kind == Kind.ERROR ? 0 : rows * ROW_BYTES + MESSAGE_BYTES + message.getSerializedSize();
-    queue.add(new Queued(message, kind, bytes));
-    addQueued(bytes);
+    var queued = new Queued(message, kind, isSendingScan, bytes);
+    queue.add(queued);
+    account(queued, bytes);
     flush();
   }
 
@@ -201,10 +233,10 @@ public final class FeedStream {
         awaitsRequest = false;
         sink.requestNext();
       }
-      if (next == null || (next.kind == Kind.ROWS && all.hasTooMuchUnread())) {
+      if (next == null || (next.hasChanges() && all.hasTooMuchUnread())) {
         return;
       }
-      addQueued(-queue.remove().bytes);
+      account(queue.remove(), -next.bytes);
       setUnread(next.message.getSerializedSize());
       sink.send(next.message);
     }
@@ -214,6 +246,7 @@ public final class FeedStream {
     return queue.isEmpty() && unreadBytes == 0;
   }
 
+  /// Without the messages of scans.
   long queuedBytes() {
     return queuedBytes;
   }
@@ -223,10 +256,16 @@ public final class FeedStream {
     return isDrained() ? 0 : all.nanos() - sentNanos;
   }
 
-  /// Ends all subscriptions, and drops their queued rows and resolved timestamps.
+  /// Drops the queued live changes and resolved timestamps. Raw images go too, since they are in
+  /// order with the changes.
   void congest() {
-    queue.removeIf(queued -> queued.kind != Kind.ERROR);
-    addQueued(-queuedBytes);
+    drop(queued -> queued.kind == Kind.RAW || (queued.kind != Kind.ERROR && !queued.isScanned));
+    subscriptions().forEach(FeedSubscription::onCongested);
+  }
+
+  /// Ends all subscriptions, and drops all messages but errors.
+  void dropStalled() {
+    drop(queued -> queued.kind != Kind.ERROR);
     subscriptions().forEach(one -> one.end(FeedErrors.congested(one.id().region())));
   }
 
@@ -240,15 +279,23 @@ public final class FeedStream {
 
   void close() {
     isClosed = true;
-    queue.clear();
-    addQueued(-queuedBytes);
+    drop(_ -> true);
     setUnread(0);
     subscriptions().forEach(one -> one.end(FeedErrors.notFound(one.id().region())));
   }
 
-  private void addQueued(long bytes) {
-    queuedBytes += bytes;
-    all.addQueued(bytes);
+  private void drop(Predicate<Queued> filter) {
+    queue.stream().filter(filter).forEach(queued -> account(queued, -queued.bytes));
+    queue.removeIf(filter);
+  }
+
+  private void account(Queued queued, long bytes) {
+    if (queued.isScanned) {
+      all.addScanned(bytes);
+    } else {
+      queuedBytes += bytes;
+      all.addQueued(bytes);
+    }
   }
 
   private void setUnread(long bytes) {

@@ -22,6 +22,7 @@ final class FeedStreams {
   private final FeedLimits limits;
   private final Clock clock;
   private long queuedBytes;
+  private long scannedBytes;
   private long unreadBytes;
   private long subscriptions;
   private long subscriptionBytes;
@@ -74,6 +75,16 @@ final class FeedStreams {
     queuedBytes += bytes;
   }
 
+  void addScanned(long bytes) {
+    scannedBytes += bytes;
+  }
+
+  /// Whether a scan may read its next step. What it has read is never dropped for the quota, or a
+  /// scan of large values could fail at the same place each time.
+  boolean hasRoomForScan() {
+    return scannedBytes <= limits.unreadBytes();
+  }
+
   void addUnread(long bytes) {
     unreadBytes += bytes;
   }
@@ -96,7 +107,7 @@ final class FeedStreams {
     for (var stream : streams) {
       stream.flush();
       if (stream.stalledNanos() > STALL_NANOS_MAX) {
-        stream.congest();
+        stream.dropStalled();
         if (hasTooMuchUnread()) {
           stream.disconnect();
         }
@@ -134,7 +145,7 @@ final class FeedStreams {
         streams.size(),
         subscriptions,
         scans,
-        observedBytes + queuedBytes,
+        observedBytes + queuedBytes + scannedBytes,
         Timestamps.physicalMillis(now - oldest),
         rows,
         congestions);

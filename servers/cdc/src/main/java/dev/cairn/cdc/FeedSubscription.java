@@ -4,7 +4,6 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.history.HistoryBreak;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.RegionView;
-import dev.cairn.store.Store;
 import java.util.List;
 import kvproto.cdcpb.ChangeDataRequest;
 import kvproto.cdcpb.Error;
@@ -58,7 +57,12 @@ abstract sealed class FeedSubscription permits TxnSubscription, RawSubscription 
   }
 
   /// Called before each snapshot is requested for it.
-  void beforeSnapshot(Store store) {}
+  abstract void beforeSnapshot(FeedContext context);
+
+  /// Called when some of its live changes may have been dropped for lack of memory.
+  void onCongested() {
+    end(FeedErrors.congested(id.region));
+  }
 
   /// Opens a scan that takes over the snapshot. Returns null if the subscription is initialized
   /// without one, or if it has to wait for a turn after all.
@@ -119,15 +123,7 @@ abstract sealed class FeedSubscription permits TxnSubscription, RawSubscription 
 
   /// Limits the range to that of the Region, which it must overlap.
   final void clip(KeyRange region) {
-    range = intersection(range, region);
-  }
-
-  /// The ranges must overlap.
-  static KeyRange intersection(KeyRange one, KeyRange other) {
-    boolean endsEarlier = !one.end().isEmpty() && other.contains(one.end());
-    return new KeyRange(
-        other.contains(one.start()) ? one.start() : other.start(),
-        endsEarlier ? one.end() : other.end());
+    range = range.intersection(region);
   }
 
   /// Does nothing once it has ended.

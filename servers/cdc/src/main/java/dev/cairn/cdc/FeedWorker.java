@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import kvproto.cdcpb.ChangeDataRequest;
@@ -55,18 +56,21 @@ public final class FeedWorker implements AutoCloseable {
   private final RegionFeed.Listener listener = new Results();
   private final RegionObserver observer = (_, region) -> onChanged(region);
   private volatile FeedStats stats = FeedStats.NONE;
+  private long lastTimestamp;
   private boolean isTicking;
   private boolean awaitsTimestamp;
   private boolean willSendResolved;
 
   /// @param pdTime supplies timestamps
   /// @param clusterTime decides which raw pairs have expired
+  /// @param ends returns null for stored keys that were not cut over
   public record Dependencies(
       Store store,
       long clusterId,
       ConcurrencyManager locks,
       MaxTsLimit pdTime,
       BreakGateway breaks,
+      Function<KeyRange, @Nullable FeedEnd> ends,
       RawFormat format,
       Clock clusterTime,
       FeedLimits limits,
@@ -84,11 +88,13 @@ public final class FeedWorker implements AutoCloseable {
             dependencies.locks,
             dependencies.limits,
             new BufferQuota(() -> dependencies.limits.memoryBytes() / 2),
+            () -> lastTimestamp,
             env.clock(),
             dependencies.clusterTime,
             loop);
     this.streams = new FeedStreams(dependencies.limits, env.clock());
-    this.scans = new ScanScheduler(context, env.loops().open("cdc-scan", dependencies.onFatal));
+    this.scans =
+        new ScanScheduler(context, streams, env.loops().open("cdc-scan", dependencies.onFatal));
     dependencies.store.addObserver(observer, loop);
   }
 
@@ -315,10 +321,25 @@ public final class FeedWorker implements AutoCloseable {
                 loop.execute(() -> {
                   awaitsTimestamp = false;
                   if (answer != null) {
-                    checked.forEach(one -> one.finishCheck(answer.breaks, answer.now));
+                    lastTimestamp = answer.now;
+                    checked.forEach(one -> finishCheck(one, answer));
                   }
                   startRounds(answer == null ? 0 : answer.now);
                 }));
+  }
+
+  /// The end is looked up after the timestamp was allocated. So once this store knows of a
+  /// cut-over, no subscription resolves to a newer timestamp.
+  private void finishCheck(FeedSubscription subscription, PdAnswer answer) {
+    var end = dependencies.ends.apply(subscription.range());
+    if (end == null) {
+      subscription.finishCheck(answer.breaks, answer.now);
+    } else if (subscription.position() < end.lastTs()) {
+      subscription.finishCheck(answer.breaks, Math.min(answer.now, end.lastTs()));
+    } else if (!subscription.hasEnded()) {
+      subscription.stream().sendResolved();
+      subscription.end(FeedErrors.ended(end));
+    }
   }
 
   private record PdAnswer(long now, List<HistoryBreak> breaks) {}
@@ -326,7 +347,8 @@ public final class FeedWorker implements AutoCloseable {
   /// @param now a new timestamp; 0 to send only rows
   private void startRounds(long now) {
     var round =
-        new RegionFeed.Round(now, ResolvedTsRound.begin(dependencies.locks, now, LockTable.FILTER));
+        new RegionFeed.Round(
+            now, ResolvedTsRound.begin(dependencies.locks, now, ChangeLock.FILTER));
     feeds().forEach(feed -> feed.startRound(round));
   }
 

@@ -7,6 +7,7 @@ import dev.cairn.engine.Cursor;
 import dev.cairn.engine.Snapshot;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.read.ChangeScan;
+import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.PairClassifier;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.WriteRecord;
@@ -54,7 +55,7 @@ final class IncrementalScan implements FeedScan {
 
   @Override
   public void send(RegionView view, boolean isLast) {
-    rows.forEach(row -> subscription.add(row, view));
+    rows.forEach(row -> subscription.addScanned(row, view));
     rows.clear();
     bytes = 0;
     if (isLast) {
@@ -78,9 +79,12 @@ final class IncrementalScan implements FeedScan {
       }
       return readsCommits;
     }
-    var lock = LockTable.changeAt(locks, classifier);
-    if (lock != null) {
-      add(reader.prewrite(Key.of(locks.key()), lock, null));
+    var key = Key.of(locks.key());
+    if (classifier.hasTxnShape(ColumnFamily.LOCK, key.bytes())) {
+      var lock = Lock.tryDecode(key, locks.value());
+      if (lock != null && ChangeLock.FILTER.matches(lock)) {
+        add(reader.prewrite(key, lock, null));
+      }
     }
     return true;
   }

@@ -8,8 +8,10 @@ import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.engine.replicated.Receipt;
 import dev.cairn.mvcc.record.RecordException;
 import java.util.Arrays;
+import kvproto.cairnpb.CallReceipt;
 import kvproto.cdcpb.RawEvent;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +57,16 @@ record RawEncoder(RawFormat format) {
     } catch (CairnException e) {
       throw new RecordException("raw key " + Key.of(key) + ": " + e.getMessage(), e);
     }
+  }
+
+  RawEvent.Change receipt(Receipt receipt) {
+    return RawEvent.Change.newBuilder()
+        .setReceipt(
+            CallReceipt.newBuilder()
+                .setKey(clientKey(receipt.anchor().bytes()))
+                .setRequestId(UnsafeByteOperations.unsafeWrap(receipt.requestId()))
+                .setValue(UnsafeByteOperations.unsafeWrap(receipt.value())))
+        .build();
   }
 
   kvproto.kvrpcpb.KeyRange range(KeyRange range) {

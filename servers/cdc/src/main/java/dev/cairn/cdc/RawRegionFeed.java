@@ -1,7 +1,9 @@
 package dev.cairn.cdc;
 
+import dev.cairn.base.bytes.Key;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.Mutation;
+import dev.cairn.engine.replicated.Receipt;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.record.PairClassifier;
 import java.util.ArrayList;
@@ -37,8 +39,14 @@ final class RawRegionFeed extends RegionFeed<RawSubscription> {
   }
 
   @Override
-  void process(List<Mutation> write, List<RawSubscription> subscriptions) {
-    for (var mutation : write) {
+  void process(AppliedQueue.Write write, List<RawSubscription> subscriptions) {
+    for (var mutation : write.mutations()) {
+      if (mutation instanceof Mutation.Put(var family, var key, var value)
+          && family == ColumnFamily.RAFT) {
+        var receipt = new Receipt(Key.of(key), value);
+        subscriptions.forEach(subscription -> subscription.addReceipt(receipt, view()));
+        continue;
+      }
       var raw = encoder.write(mutation);
       if (raw != null) {
         subscriptions.forEach(subscription -> subscription.addLive(raw, view()));

@@ -3,8 +3,8 @@ package dev.cairn.cdc;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.history.HistoryBreak;
+import dev.cairn.engine.replicated.Receipt;
 import dev.cairn.engine.replicated.RegionView;
-import dev.cairn.store.Store;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -37,8 +37,12 @@ final class RawSubscription extends FeedSubscription {
   private final RawEncoder encoder;
   private final HeldWrites held;
   private final boolean isFromNow;
+  private final boolean wantsReceipts;
   private final RawEvent.Builder unsent = RawEvent.newBuilder();
   private @Nullable RawPosition resumeAfter;
+
+  /// The data key at which the scan of the receipts goes on; null if none is left to send.
+  private @Nullable Key nextReceipt;
 
   /// The keys that have had their image or need none: a prefix of the range, or null for no keys.
   private @Nullable KeyRange covered;
@@ -60,6 +64,8 @@ final class RawSubscription extends FeedSubscription {
     this.encoder = new RawEncoder(context.classifier().format());
     this.held = new HeldWrites(context.observed(), context.limits());
     this.isFromNow = request.getCairnFromNow();
+    this.wantsReceipts = raw.getWithReceipts();
+    this.nextReceipt = wantsReceipts ? Key.EMPTY : null;
     this.resumeAfter = raw.hasResumeAfter() ? raw.getResumeAfter() : null;
   }
 
@@ -75,8 +81,8 @@ final class RawSubscription extends FeedSubscription {
   }
 
   @Override
-  void beforeSnapshot(Store store) {
-    hasDestroyed = store.trackDestructions();
+  void beforeSnapshot(FeedContext context) {
+    hasDestroyed = context.store().trackDestructions();
   }
 
   /// A partly destroyed range can show older values, and those of transactions without their
@@ -100,7 +106,10 @@ final class RawSubscription extends FeedSubscription {
     enter(State.SCANNING);
     isHolding = true;
     var rest = covered == null ? range() : new KeyRange(covered.end(), range().end());
-    return new ImageScan(this, start, rest, context);
+    var images = new ImageScan(this, start, rest, context);
+    return nextReceipt == null
+        ? images
+        : new ReceiptScan(this, start.snapshot(), nextReceipt, images);
   }
 
   private boolean hasMissedNothing(AppliedQueue.Start start) {
@@ -115,6 +124,22 @@ final class RawSubscription extends FeedSubscription {
     covered = new KeyRange(range().start(), end);
     add(RawEvent.Change.newBuilder().setImage(image).build(), view);
     flush(view);
+  }
+
+  /// Sends a part of the stored receipts.
+  ///
+  /// @param next where the rest begins; null if there is none
+  void addStoredReceipts(List<Receipt> receipts, @Nullable Key next, RegionView view) {
+    nextReceipt = next;
+    receipts.forEach(receipt -> addReceipt(receipt, view));
+    flush(view);
+  }
+
+  /// Receipts have no order, so they are never held.
+  void addReceipt(Receipt receipt, RegionView view) {
+    if (wantsReceipts && state() != State.WAITING && range().contains(receipt.anchor())) {
+      add(encoder.receipt(receipt), view);
+    }
   }
 
   /// Adds a write that is being applied.

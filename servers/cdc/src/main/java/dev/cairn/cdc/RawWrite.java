@@ -44,7 +44,7 @@ sealed interface RawWrite {
     @Override
     public RawEvent.Change within(KeyRange keys, RawEncoder encoder) {
       return RawEvent.Change.newBuilder()
-          .setDeletedRange(encoder.range(FeedSubscription.intersection(range, keys)))
+          .setDeletedRange(encoder.range(range.intersection(keys)))
           .build();
     }
 

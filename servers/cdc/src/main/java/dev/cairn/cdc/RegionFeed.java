@@ -1,7 +1,6 @@
 package dev.cairn.cdc;
 
 import dev.cairn.engine.CorruptDataException;
-import dev.cairn.engine.Snapshot;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionError;
@@ -71,18 +70,10 @@ abstract sealed class RegionFeed<S extends FeedSubscription> permits TxnRegionFe
   abstract Consumer<S> prepareRound(Round round, long appliedIndex);
 
   /// Passes one applied write to `subscriptions`.
-  abstract void process(List<Mutation> write, List<S> subscriptions);
+  abstract void process(AppliedQueue.Write write, List<S> subscriptions);
 
-  /// Sees the data before the following writes.
-  void onSnapshot(Snapshot snapshot) {}
-
-  /// Called in each round after its writes.
-  void afterWrites() {}
-
-  /// Called before the subscriptions end.
-  ///
-  /// @param dropped the bypasses among the writes that were not processed
-  void onClosed(List<Bypass> dropped) {}
+  /// Called for a bypass among the writes that are not processed.
+  void onDropped(Bypass bypass) {}
 
   RegionView view() {
     return view;
@@ -101,7 +92,7 @@ abstract sealed class RegionFeed<S extends FeedSubscription> permits TxnRegionFe
   }
 
   void requestSnapshot(FeedSubscription subscription) {
-    subscription.beforeSnapshot(context.store());
+    subscription.beforeSnapshot(context);
     context.store().observe(id(), applied.observer(subscription, !isObserving));
     isObserving = true;
   }
@@ -153,19 +144,16 @@ abstract sealed class RegionFeed<S extends FeedSubscription> permits TxnRegionFe
   private void takeWrites(Round round) {
     var finish = prepareRound(round, applied.index());
     taken.addAll(applied.drain());
-    switch (applied.state()) {
-      case OPEN -> asLeader(() -> finishRound(finish));
-      case OVERFLOWED -> close(FeedErrors.congested(id()));
-      case CLOSED -> close(FeedErrors.notFound(id()));
+    if (applied.isClosed()) {
+      close(FeedErrors.notFound(id()));
+    } else {
+      asLeader(() -> finishRound(finish));
     }
   }
 
   private void finishRound(Consumer<S> finish) {
     try {
       processTaken();
-      afterWrites();
-    } catch (LockTable.FullException _) {
-      close(FeedErrors.congested(id()));
     } catch (RecordException | CorruptDataException e) {
       onUnreadable(e);
     }
@@ -176,17 +164,18 @@ abstract sealed class RegionFeed<S extends FeedSubscription> permits TxnRegionFe
 
   private void processTaken() {
     while (!taken.isEmpty()) {
-      switch (taken.element()) {
+      switch (taken.remove()) {
         case AppliedQueue.Write write -> {
-          taken.remove();
           context.observed().release(write.bytes());
-          process(write.mutations(), subscriptions);
+          process(write, subscriptions);
         }
-        case AppliedQueue.Start start -> {
-          onSnapshot(start.snapshot());
-          taken.remove();
-          listener.onSnapshot(start);
+        case AppliedQueue.Overflow(var bypass) -> {
+          if (bypass != null) {
+            onDropped(bypass);
+          }
+          subscriptions.forEach(FeedSubscription::onCongested);
         }
+        case AppliedQueue.Start start -> listener.onSnapshot(start);
       }
     }
   }
@@ -204,10 +193,10 @@ abstract sealed class RegionFeed<S extends FeedSubscription> permits TxnRegionFe
 
   void close(Error error) {
     isClosed = true;
-    applied.close(AppliedQueue.State.CLOSED);
+    applied.close();
     taken.forEach(applied::discard);
     taken.clear();
-    onClosed(applied.dropped());
+    applied.dropped().forEach(this::onDropped);
     subscriptions.forEach(subscription -> subscription.end(error));
   }
 

@@ -35,9 +35,8 @@ record RowReader(Reads reads, boolean isLive) {
         row.setOpType(Row.OpType.PUT)
             .setValue(wrap(longValue != null ? longValue : reader.value(key, lock)));
       }
-      return row.setOldValue(
-              valueAt(reader, key, Timestamps.max(lock.startTs(), lock.forUpdateTs())))
-          .build();
+      return withOldValue(
+          row, valueAt(reader, key, Timestamps.max(lock.startTs(), lock.forUpdateTs())));
     }
   }
 
@@ -48,7 +47,7 @@ record RowReader(Reads reads, boolean isLive) {
       if (record.kind() == WriteRecord.Kind.PUT) {
         row.setValue(wrap(longValue != null ? longValue : reader.value(key, record)));
       }
-      return row.setOldValue(valueAt(reader, key, commitTs - 1)).build();
+      return withOldValue(row, valueAt(reader, key, commitTs - 1));
     }
   }
 
@@ -88,15 +87,20 @@ record RowReader(Reads reads, boolean isLive) {
     return new MvccReader(reads, new KeyRange(key, Key.of(StoredKeys.version(key, 0))));
   }
 
+  private static Row withOldValue(Row.Builder row, byte @Nullable [] value) {
+    if (value != null) {
+      row.setOldValue(wrap(value)).setCairnHasEmptyOldValue(value.length == 0);
+    }
+    return row.build();
+  }
+
   /// A lost value counts as absent, so that it does not hold back the write that repairs its key.
-  private static ByteString valueAt(MvccReader reader, Key key, long timestamp) {
+  private static byte @Nullable [] valueAt(MvccReader reader, Key key, long timestamp) {
     try {
       var version = reader.getPutOrDelete(key, timestamp);
-      return version != null && version.isPut()
-          ? wrap(reader.value(key, version.record()))
-          : ByteString.EMPTY;
+      return version != null && version.isPut() ? reader.value(key, version.record()) : null;
     } catch (RecordException _) {
-      return ByteString.EMPTY;
+      return null;
     }
   }
 

@@ -21,6 +21,7 @@ final class ScanScheduler implements AutoCloseable {
   private static final int STARTED_PER_STREAM_MAX = 8;
 
   private final FeedContext context;
+  private final FeedStreams streams;
   private final Loop scanLoop;
   private final Map<FeedSubscription, RegionFeed<?>> waiting = new LinkedHashMap<>();
   private final Map<FeedSubscription, RegionFeed<?>> started = new LinkedHashMap<>();
@@ -34,7 +35,8 @@ final class ScanScheduler implements AutoCloseable {
   /// Whether its scan gets a new snapshot after this step.
   private boolean renewsAfterStep;
 
-  ScanScheduler(FeedContext context, Loop scanLoop) {
+  ScanScheduler(FeedContext context, FeedStreams streams, Loop scanLoop) {
+    this.streams = streams;
     this.context = context;
     this.scanLoop = scanLoop;
   }
@@ -126,7 +128,7 @@ final class ScanScheduler implements AutoCloseable {
 
   /// Continues the next scan whose client has read everything.
   void stepNext() {
-    if (stepping == null) {
+    if (stepping == null && streams.hasRoomForScan()) {
       open.keySet().stream()
           .filter(one -> !one.hasEnded() && one.stream().isDrained())
           .findFirst()
@@ -178,7 +180,7 @@ final class ScanScheduler implements AutoCloseable {
       renew(subscription);
       return;
     }
-    scan.send(view, isLast);
+    subscription.stream().sendScanned(() -> scan.send(view, isLast));
     if (isLast) {
       remove(subscription);
     } else if (renewsAfterStep) {

@@ -1,14 +1,11 @@
 package dev.cairn.cdc;
 
-import dev.cairn.base.bytes.Key;
 import dev.cairn.engine.ColumnFamily;
-import dev.cairn.engine.Snapshot;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.record.PairClassifier;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import kvproto.cdcpb.Event.Row;
 
 /// Serves the subscriptions to a Region's transactional keys. It resolves with the in-memory locks
@@ -16,17 +13,11 @@ import kvproto.cdcpb.Event.Row;
 ///
 /// Thread: the worker's loop.
 final class TxnRegionFeed extends RegionFeed<TxnSubscription> {
-  private static final int LOCK_CHECK_ROUNDS = 50;
-
   private final PairClassifier classifier;
-  private final LockTable locks;
-  private boolean hasLoadedLocks;
-  private long rounds;
 
   TxnRegionFeed(FeedContext context, RegionView view, Listener listener) {
     super(context, view, listener, TxnRegionFeed::ifTransactional);
     this.classifier = context.classifier();
-    this.locks = new LockTable(context.observed());
   }
 
   private static List<Mutation> ifTransactional(List<Mutation> write) {
@@ -41,53 +32,42 @@ final class TxnRegionFeed extends RegionFeed<TxnSubscription> {
   @Override
   Consumer<TxnSubscription> prepareRound(Round round, long appliedIndex) {
     var memoryLocks = round.locks().readMemoryLocks(view().region().range());
-    return subscription -> subscription.finishRound(view(), memoryLocks, locks);
+    return subscription -> subscription.finishRound(view(), memoryLocks);
   }
 
   @Override
-  void onSnapshot(Snapshot snapshot) {
-    if (!hasLoadedLocks) {
-      locks.load(snapshot, view().region().range(), classifier);
-      hasLoadedLocks = true;
-    }
-  }
-
-  @Override
-  void process(List<Mutation> write, List<TxnSubscription> subscriptions) {
-    var bypass = Bypass.of(write, classifier);
+  void process(AppliedQueue.Write write, List<TxnSubscription> subscriptions) {
+    var bypass = Bypass.of(write.mutations(), classifier);
     if (bypass != null) {
       subscriptions.forEach(subscription -> subscription.onBypass(bypass));
     }
-    if (bypass != null && bypass.isDeletion()) {
-      // It also deletes locks, so the remaining subscriptions start again.
+    if (write.mutations().stream().anyMatch(TxnRegionFeed::deletesRange)) {
+      // It deletes locks without rows, so the remaining subscriptions start again.
       close(FeedErrors.notFound(id()));
     } else {
-      WriteDecoder.Listener rows = (key, row) -> onRow(key, row, subscriptions);
-      new WriteDecoder(locks, classifier, new RowReader(view().reads(), /* isLive= */ true), rows)
-          .decode(write);
+      var reader = new RowReader(view().reads(), /* isLive= */ true);
+      new WriteDecoder(write.replaced(), classifier, reader, change -> pass(change, subscriptions))
+          .decode(write.mutations());
     }
   }
 
-  private void onRow(Key key, Supplier<Row> source, List<TxnSubscription> subscriptions) {
+  private static boolean deletesRange(Mutation mutation) {
+    return mutation instanceof Mutation.DeleteRange && mutation.family() != ColumnFamily.DEFAULT;
+  }
+
+  private void pass(WriteDecoder.Change change, List<TxnSubscription> subscriptions) {
     Row row = null;
     for (var subscription : subscriptions) {
-      if (subscription.observes(key)) {
-        row = row == null ? source.get() : row;
+      if (subscription.observes(change.key())) {
+        row = row == null ? change.row().get() : row;
+        subscription.countLocks(change.before(), change.after());
         subscription.addLive(row, view());
       }
     }
   }
 
   @Override
-  void afterWrites() {
-    if (++rounds % LOCK_CHECK_ROUNDS == 0 && locks.hasVanishedLock(view().reads())) {
-      close(FeedErrors.notFound(id()));
-    }
-  }
-
-  @Override
-  void onClosed(List<Bypass> dropped) {
-    locks.close();
-    subscriptions().forEach(subscription -> dropped.forEach(subscription::onBypass));
+  void onDropped(Bypass bypass) {
+    subscriptions().forEach(subscription -> subscription.onBypass(bypass));
   }
 }

@@ -12,8 +12,15 @@ import java.util.List;
 import kvproto.cdcpb.ChangeDataRequest;
 import kvproto.cdcpb.Event;
 import kvproto.cdcpb.Event.Row;
+import org.jspecify.annotations.Nullable;
 
-/// A subscription to transactional keys. Thread: the worker's loop.
+/// A subscription to transactional keys.
+///
+/// If its live rows are dropped before its first resolved ts, it is *scan-only*: it finishes its
+/// scan, resolves as far as the snapshot allows, and only then ends. So a client advances although
+/// each of its subscriptions is congested.
+///
+/// Thread: the worker's loop.
 final class TxnSubscription extends FeedSubscription {
   /// The bits of `txn_source` that TiCDC sets in the transactions that it replicates.
   private static final long REPLICATED_SOURCE = 0xff;
@@ -21,14 +28,20 @@ final class TxnSubscription extends FeedSubscription {
   private final boolean filtersLoops;
   private final boolean isFromNow;
   private final List<Row> rows = new ArrayList<>();
+  private final LockCounts locks = new LockCounts();
   private long rowBytes;
   private long newestCommitTs;
 
   /// Its scan leaves out no commit after this timestamp; 0 if it leaves out none.
   private long skippedTs;
 
-  /// The lowest start ts of a lock in the range; 0 if that may have changed.
-  private long oldestLock;
+  /// Allocated before its snapshot was requested; the maximum until then.
+  private long snapshotTs = Timestamps.MAX;
+
+  /// Its snapshot has all commits up to this timestamp. Valid once the scan has passed the locks.
+  private long snapshotResolvedTs;
+
+  private boolean isScanOnly;
 
   TxnSubscription(FeedStream stream, ChangeDataRequest request, KeyRange range) {
     super(stream, request, range);
@@ -42,6 +55,15 @@ final class TxnSubscription extends FeedSubscription {
   }
 
   @Override
+  void beforeSnapshot(FeedContext context) {
+    snapshotTs = context.lastTimestamp().getAsLong();
+    snapshotResolvedTs =
+        ResolvedTsRound.begin(context.locks(), snapshotTs, ChangeLock.FILTER)
+            .readMemoryLocks(range())
+            .resolve(range(), Timestamps.MAX);
+  }
+
+  @Override
   FeedScan openScan(AppliedQueue.Start start, FeedContext context) {
     enter(State.SCANNING);
     // A commit ts that is not from PD follows max_ts, which can be ahead of PD.
@@ -51,11 +73,47 @@ final class TxnSubscription extends FeedSubscription {
 
   void finishScan() {
     enter(State.INITIALIZED);
+    locks.complete();
     add(RowReader.initialized(skippedTs));
   }
 
   boolean observes(Key key) {
-    return (state() == State.SCANNING || state() == State.INITIALIZED) && range().contains(key);
+    return (state() == State.SCANNING || state() == State.INITIALIZED)
+        && !isScanOnly
+        && range().contains(key);
+  }
+
+  /// One that waits for its snapshot has missed nothing.
+  @Override
+  void onCongested() {
+    if (state() == State.WAITING) {
+      return;
+    }
+    if (resolvedTs() == 0
+        && Timestamps.isAfter(snapshotResolvedTs, checkpoint())
+        && stream().resolvesEachSubscription()) {
+      isScanOnly = true;
+      discard();
+    } else {
+      super.onCongested();
+    }
+  }
+
+  /// Counts the change of one key's lock by a write that is being applied.
+  void countLocks(@Nullable ChangeLock before, @Nullable ChangeLock after) {
+    if (after != null) {
+      addLock(after.startTs());
+    }
+    if (before != null) {
+      locks.remove(before.startTs());
+    }
+  }
+
+  private void addLock(long startTs) {
+    locks.add(startTs);
+    if (Timestamps.isBefore(startTs, snapshotResolvedTs)) {
+      snapshotResolvedTs = startTs;
+    }
   }
 
   /// GC may also have removed old values.
@@ -70,14 +128,21 @@ final class TxnSubscription extends FeedSubscription {
 
   /// Adds a row of a write that is being applied.
   void addLive(Row row, RegionView view) {
-    oldestLock = 0;
     boolean isImport = row.getCommitTs() == row.getStartTs();
     if (!isImport || Timestamps.isAfter(row.getCommitTs(), position())) {
       add(row, view);
     }
   }
 
-  void add(Row row, RegionView view) {
+  /// Adds a row of its snapshot.
+  void addScanned(Row row, RegionView view) {
+    if (row.getType() == Event.LogType.PREWRITE) {
+      addLock(row.getStartTs());
+    }
+    add(row, view);
+  }
+
+  private void add(Row row, RegionView view) {
     add(row);
     if (rowBytes >= MESSAGE_BYTES) {
       flush(view);
@@ -122,9 +187,21 @@ final class TxnSubscription extends FeedSubscription {
         }
         waits |= one.isAfter(now);
       }
+      if (one.isAfter(snapshotTs)) {
+        onBreakAfterSnapshot(one);
+      }
     }
     if (!waits) {
       passCheck(now);
+    }
+  }
+
+  private void onBreakAfterSnapshot(HistoryBreak later) {
+    // The snapshot may lack an import with an earlier commit ts.
+    snapshotResolvedTs = 0;
+    // Locks were deleted without rows, so they have to be counted again.
+    if (later.cause() == HistoryBreak.Cause.RANGE_DESTRUCTION && !later.isOpen()) {
+      end(FeedErrors.notFound(id().region()));
     }
   }
 
@@ -140,15 +217,26 @@ final class TxnSubscription extends FeedSubscription {
   }
 
   /// Sends the remaining rows, and advances the resolved ts.
-  void finishRound(RegionView view, ResolvedTsRound.MemoryLocks memoryLocks, LockTable locks) {
+  void finishRound(RegionView view, ResolvedTsRound.MemoryLocks memoryLocks) {
     flush(view);
     if (state() != State.INITIALIZED) {
       return;
     }
-    if (oldestLock == 0) {
-      oldestLock = locks.oldestIn(range());
+    if (isScanOnly) {
+      finishScanOnly();
+    } else {
+      resolveTo(
+          memoryLocks.resolve(range(), locks.oldest()),
+          Timestamps.isAfter(newestCommitTs, resolvedTs()));
     }
-    resolveTo(
-        memoryLocks.resolve(range(), oldestLock), Timestamps.isAfter(newestCommitTs, resolvedTs()));
+  }
+
+  private void finishScanOnly() {
+    if (isChecked()) {
+      if (resolveTo(snapshotResolvedTs, false)) {
+        stream().sendScannedTs(id(), resolvedTs());
+      }
+      end(FeedErrors.congested(id().region()));
+    }
   }
 }

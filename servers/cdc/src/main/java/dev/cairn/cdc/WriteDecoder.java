@@ -10,10 +10,12 @@ import dev.cairn.mvcc.record.WriteRecord;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import kvproto.cdcpb.Event.Row;
+import org.jspecify.annotations.Nullable;
 
-/// Turns applied writes into rows, and keeps the [LockTable] current.
+/// Turns one applied write into rows.
 ///
 /// | mutation | the key's put or delete lock | row |
 /// |---|---|---|
@@ -24,12 +26,18 @@ import kvproto.cdcpb.Event.Row;
 /// | a lock is deleted or changes its kind | not committed | `ROLLBACK` |
 ///
 /// Rollback records are not used, because a rollback at another transaction's commit ts has none.
+///
+/// @param locks those of the write's keys before it; updated as it is decoded
 record WriteDecoder(
-    LockTable locks, PairClassifier classifier, RowReader reader, Listener listener) {
-  interface Listener {
-    /// @param row may read the engine
-    void onRow(Key key, Supplier<Row> row);
-  }
+    Map<Key, ChangeLock> locks,
+    PairClassifier classifier,
+    RowReader reader,
+    Consumer<Change> listener) {
+  /// @param before the lock that is replaced or removed, if any
+  /// @param after the lock that is written, if any
+  /// @param row may read the engine
+  record Change(
+      Key key, @Nullable ChangeLock before, @Nullable ChangeLock after, Supplier<Row> row) {}
 
   /// Takes values first, then records, then locks, whatever their order in the write.
   void decode(List<Mutation> write) {
@@ -69,38 +77,33 @@ record WriteDecoder(
     var held = locks.get(key);
     if (held != null && held.startTs() == record.startTs()) {
       locks.remove(key);
-      listener.onRow(key, () -> RowReader.commit(key, commitTs, record, held.generation()));
+      listener.accept(
+          new Change(
+              key, held, null, () -> RowReader.commit(key, commitTs, record, held.generation())));
     } else {
-      listener.onRow(
-          key,
-          () ->
-              reader.committed(
-                  key,
-                  commitTs,
-                  record,
-                  longValues.get(Key.of(StoredKeys.version(key, record.startTs())))));
+      byte[] value = longValues.get(Key.of(StoredKeys.version(key, record.startTs())));
+      listener.accept(
+          new Change(key, null, null, () -> reader.committed(key, commitTs, record, value)));
     }
   }
 
   private void onLock(Key key, Lock lock, Map<Key, byte[]> longValues) {
-    var held = LockTable.Held.of(lock);
-    if (!LockTable.FILTER.matches(lock)) {
+    var held = ChangeLock.of(lock);
+    if (!ChangeLock.FILTER.matches(lock)) {
       rollBack(key);
     } else if (!held.equals(locks.get(key))) {
-      locks.put(key, held);
-      listener.onRow(
-          key,
-          () ->
-              reader.prewrite(
-                  key, lock, longValues.get(Key.of(StoredKeys.version(key, lock.startTs())))));
+      byte[] value = longValues.get(Key.of(StoredKeys.version(key, lock.startTs())));
+      listener.accept(
+          new Change(key, locks.put(key, held), held, () -> reader.prewrite(key, lock, value)));
     }
   }
 
   private void rollBack(Key key) {
-    var held = locks.get(key);
+    var held = locks.remove(key);
     if (held != null) {
-      locks.remove(key);
-      listener.onRow(key, () -> RowReader.rollback(key, held.startTs(), held.source()));
+      listener.accept(
+          new Change(
+              key, held, null, () -> RowReader.rollback(key, held.startTs(), held.source())));
     }
   }
 }

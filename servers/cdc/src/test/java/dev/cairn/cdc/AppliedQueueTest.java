@@ -2,6 +2,8 @@ package dev.cairn.cdc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.RawFormat;
@@ -9,18 +11,41 @@ import dev.cairn.mvcc.record.PairClassifier;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.WriteRecord;
 import dev.cairn.store.flow.BufferQuota;
+import dev.cairn.store.message.ApplyObserver;
 import java.util.List;
+import kvproto.cdcpb.ChangeDataRequest;
 import org.junit.jupiter.api.Test;
 
 final class AppliedQueueTest {
+  private final BufferQuota quota = new BufferQuota(() -> 150);
+  private final AppliedQueue queue =
+      new AppliedQueue(quota, new PairClassifier(RawFormat.V1), write -> write);
+
+  private ApplyObserver observe(KeyRange range) {
+    return queue.observer(
+        new TxnSubscription(null, ChangeDataRequest.getDefaultInstance(), range), true);
+  }
+
   @Test
   void anImportThatOverflowsTheQueueIsStillReported() {
-    var quota = new BufferQuota(() -> 150);
-    var queue = new AppliedQueue(quota, new PairClassifier(RawFormat.V1), write -> write);
-    queue.observer(null, true).onEntry(1, List.of(put(4, 5), put(9, 9)), null);
-    assertThat(queue.state()).isEqualTo(AppliedQueue.State.OVERFLOWED);
+    observe(KeyRange.ALL).onEntry(1, List.of(put(4, 5), put(9, 9)), null);
+    queue.close();
     assertThat(queue.dropped()).map(Bypass::commitTs).containsExactly(9L);
     assertThat(quota.used()).isZero();
+  }
+
+  @Test
+  void oneItemStandsForAllWritesThatDoNotFit() {
+    observe(KeyRange.ALL).onEntry(1, List.of(put(4, 5), put(6, 7), put(8, 9)), null);
+    assertThat(queue.drain()).hasSize(2).endsWith(new AppliedQueue.Overflow(null));
+    assertThat(queue.isClosed()).isFalse();
+  }
+
+  @Test
+  void writesOfOtherKeysTakeNoMemory() {
+    observe(new KeyRange(Key.of("a"), Key.of("b"))).onEntry(1, List.of(put(4, 5)), null);
+    assertThat(quota.used()).isZero();
+    assertThat(queue.drain()).isEmpty();
   }
 
   private static List<Mutation> put(long startTs, long commitTs) {

@@ -32,6 +32,7 @@ final class FeedStreamsTest {
       this.window = window;
       streams.add(stream);
       stream.add(subscription);
+      subscription.enter(FeedSubscription.State.INITIALIZED);
     }
 
     void offer() {
@@ -76,6 +77,30 @@ final class FeedStreamsTest {
     assertThat(stalled.messages)
         .singleElement()
         .matches(message -> message.getEvents(0).getError().hasCongested());
+    assertThat(streams.stats(0, 0, 0).bufferedBytes()).isZero();
+  }
+
+  @Test
+  void whatAScanHasReadMayExceedTheQuotaButDelaysOtherScans() {
+    var slow = new Client(0);
+    for (int i = 0; i < 9; i++) {
+      slow.stream.sendScanned(slow::offer);
+    }
+    assertThat(slow.subscription.hasEnded()).isFalse();
+    assertThat(streams.hasRoomForScan()).isFalse();
+    slow.window = 99;
+    streams.tick();
+    assertThat(slow.messages).hasSize(9);
+    assertThat(streams.hasRoomForScan()).isTrue();
+  }
+
+  @Test
+  void aStalledClientLosesWhatAScanHasRead() {
+    var stalled = new Client(0);
+    stalled.stream.sendScanned(stalled::offer);
+    clock.advance(Duration.ofSeconds(31));
+    streams.tick();
+    assertThat(stalled.subscription.hasEnded()).isTrue();
     assertThat(streams.stats(0, 0, 0).bufferedBytes()).isZero();
   }
 

@@ -18,8 +18,8 @@ final class BackupView implements DashboardView {
   private static final String FULL_BACKUP_PREFIX = "full-backup-";
 
   private static final String WINDOW_NOTE =
-      "A restore also needs a full backup taken in this window, before the target time. PD does"
-          + " not know the full backups in storage, or whether the log was truncated.";
+      "To restore to one of these times, you also need a full backup taken before it and after the"
+          + " log's start or its last truncation.";
 
   private final LeaderState leader;
   private final long termStartNanos;

@@ -89,12 +89,14 @@ public final class Dashboard implements PdExtension {
             core.driver(),
             member.health(),
             core.members()::isAlive,
+            new Keyspaces(core.driver(), core.gc().keyspaces()),
             core.gc(),
             term.get(LogBackupTasks.class),
             core.probes().peerLogReader(),
             new BlockingEtcd(core.etcd())::list,
             term.get(FenceStore.class)::current,
             () -> schedules.status().toJson(),
+            schedules::runs,
             term.get(ShedQueries.class)::sample);
     var recorder = history.startRecording(leader.driver(), member.membership().self().name());
     term.onStop(history::stopRecording);
@@ -165,6 +167,7 @@ public final class Dashboard implements PdExtension {
         member.version(),
         membership.self().name(),
         redacted,
+        leader.driver().isApiV2(),
         urls,
         storeNames(leader));
   }

@@ -1,13 +1,14 @@
 package dev.cairn.dashboard;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.cairn.net.placement.JobLog;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import kvproto.cairnpb.JobRecord;
+import kvproto.mvccpb.KeyValue;
 
 /// The recent backups and restores, and the jobs that run continuously.
 record JobsView(LeaderState leader, BackupView backup, FeedsView feeds) implements DashboardView {
@@ -26,7 +27,8 @@ record JobsView(LeaderState leader, BackupView backup, FeedsView feeds) implemen
       long startTime,
       long elapsedMillis,
       String phase,
-      int percent) {}
+      int percent,
+      String failure) {}
 
   @Override
   public Jobs answer(ViewRequest request) {
@@ -53,36 +55,41 @@ record JobsView(LeaderState leader, BackupView backup, FeedsView feeds) implemen
               store.lagMillis(),
               "feeds"));
     }
+    var commands = leader.etcdKeys().apply(JobLog.DIRECTORY).stream().flatMap(JobsView::parse);
     return new Jobs(
         continuous,
-        leader.etcdKeys().apply(JobLog.DIRECTORY).reversed().stream()
-            .flatMap(pair -> run(pair.getValue()))
-            .toList());
+        Stream.concat(commands, leader.scheduledRuns().get().stream())
+            .sorted(Comparator.comparingLong(JobRecord::getStartUnixMs))
+            .map(job -> run(job, request))
+            .toList()
+            .reversed());
   }
 
   private static String state(boolean lagging) {
     return lagging ? "lagging" : "running";
   }
 
-  private Stream<Run> run(ByteString stored) {
-    JobRecord job;
+  private static Stream<JobRecord> parse(KeyValue stored) {
     try {
-      job = JobRecord.parseFrom(stored);
+      return Stream.of(JobRecord.parseFrom(stored.getValue()));
     } catch (InvalidProtocolBufferException _) {
       return Stream.empty();
     }
+  }
+
+  private Run run(JobRecord job, ViewRequest request) {
     boolean isSilent =
         job.getState() == JobRecord.State.RUNNING
             && leader.clock().wallMillis() - job.getStartUnixMs() - job.getElapsedMs()
                 > SILENCE_MILLIS_MAX;
-    return Stream.of(
-        new Run(
-            job.getKind(),
-            job.getSubject(),
-            isSilent ? "not reporting" : job.getState().name().toLowerCase(Locale.ROOT),
-            job.getStartUnixMs(),
-            job.getElapsedMs(),
-            job.getPhase(),
-            job.getPercent()));
+    return new Run(
+        job.getKind(),
+        job.getSubject(),
+        isSilent ? "not reporting" : job.getState().name().toLowerCase(Locale.ROOT),
+        job.getStartUnixMs(),
+        job.getElapsedMs(),
+        job.getPhase(),
+        job.getPercent(),
+        request.reported(job.getFailure()));
   }
 }

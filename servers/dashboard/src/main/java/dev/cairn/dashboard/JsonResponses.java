@@ -27,6 +27,7 @@ final class JsonResponses {
       String version,
       String leader,
       boolean redacted,
+      boolean apiV2,
       List<MemberUrl> members,
       Map<Long, String> storeNames) {}
 

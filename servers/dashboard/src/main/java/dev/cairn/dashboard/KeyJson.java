@@ -22,7 +22,7 @@ public record KeyJson(String text, @Nullable String hex, boolean encoded, boolea
     byte[] stored = boundary.bytes();
     boolean encoded = decodes && MemComparable.isEncoded(stored);
     return new KeyJson(
-        Printable.of(head(encoded ? MemComparable.decode(stored) : stored)),
+        Printable.readable(head(encoded ? MemComparable.decode(stored) : stored)),
         HexFormat.of().withUpperCase().formatHex(head(stored)),
         encoded,
         stored.length > BYTES_MAX);

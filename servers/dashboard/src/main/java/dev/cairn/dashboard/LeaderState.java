@@ -13,6 +13,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import kvproto.cairnpb.FenceSet;
+import kvproto.cairnpb.JobRecord;
 import kvproto.cairnpb.ShedReport;
 import kvproto.mvccpb.KeyValue;
 
@@ -22,16 +23,19 @@ import kvproto.mvccpb.KeyValue;
 /// @param isAlive whether a PD member has responded to the leader recently
 /// @param etcdKeys lists the keys under a directory; blocks
 /// @param backupSchedule gives the status of the backup schedule, as its route does
+/// @param scheduledRuns gives the latest runs of the backup schedule
 /// @param shedLoad gives the queries that this member has shed
 record LeaderState(
     Clock clock,
     PlacementDriver driver,
     HealthConfig health,
     Predicate<Member> isAlive,
+    Keyspaces keyspaces,
     GcStateManager gc,
     LogBackupTasks logTasks,
     PeerLogReader peerLogs,
     Function<String, List<KeyValue>> etcdKeys,
     Supplier<FenceSet> writeFences,
     Supplier<ObjectNode> backupSchedule,
+    Supplier<List<JobRecord>> scheduledRuns,
     Supplier<ShedReport> shedLoad) {}

@@ -28,7 +28,7 @@ record LiveViews(
     var stores = new StoreStates(driver, leader.health(), activities);
     var census = new RegionCensusCache(leader, stores);
     var readiness = new ReadinessCache(leader.clock(), nodes, READINESS_WAIT_MAX);
-    var topology = new TopologyView(leader, membership, scheme, stores, readiness);
+    var topology = new TopologyView(leader, membership, scheme, stores, census, readiness);
     var backup = new BackupView(leader);
     var feeds = new FeedsView(leader, stores);
     var tolerance =
@@ -40,12 +40,13 @@ record LiveViews(
             topology,
             census,
             backup,
-            leader.writeFences(),
+            leader,
+            feeds,
             tolerance,
             overloads,
             new ClientsView(leader, activities)),
         topology,
-        new RegionsView(driver, census, new PageCursors(driver)),
+        new RegionsView(driver, leader.keyspaces(), census, new PageCursors(driver)),
         new RegionDetailView(driver, census, leader.peerLogs()),
         backup,
         feeds,
@@ -71,7 +72,7 @@ record LiveViews(
         "stores",
         stores,
         "requests",
-        new RequestsView(activities),
+        overview.clients().requests(),
         "clients",
         overview.clients(),
         "jobs",

@@ -8,8 +8,13 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param ready null if the node's answer is unknown; `error` then says why
 /// @param checkedAt null if no request has finished
+/// @param leaderless the Regions for which a store knows no leader
 record NodeReadiness(
-    @Nullable Boolean ready, @Nullable String error, @Nullable Long checkedAt, List<Check> checks) {
+    @Nullable Boolean ready,
+    @Nullable String error,
+    @Nullable Long checkedAt,
+    List<Check> checks,
+    int leaderless) {
   static final String OK = "ok";
   static final String WARN = "warn";
   static final String FAIL = "fail";
@@ -19,7 +24,7 @@ record NodeReadiness(
   record Check(String name, String status, String detail, boolean degrades) {}
 
   static NodeReadiness unknown(String reason) {
-    return new NodeReadiness(null, reason, null, List.of());
+    return new NodeReadiness(null, reason, null, List.of(), 0);
   }
 
   /// A copy whose messages follow the request's redaction.
@@ -29,7 +34,7 @@ record NodeReadiness(
             .map(check ->
                 new Check(
                     check.name, check.status, request.reported(check.detail), check.degrades));
-    return new NodeReadiness(ready, error, checkedAt, shown.toList());
+    return new NodeReadiness(ready, error, checkedAt, shown.toList(), leaderless);
   }
 
   /// The checks that make the node not ready.

@@ -6,9 +6,7 @@ import dev.cairn.pd.tolerance.FaultToleranceMonitor;
 import java.util.HashSet;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import kvproto.cairnpb.FenceInfo;
-import kvproto.cairnpb.FenceSet;
 import org.jspecify.annotations.Nullable;
 
 /// The verdict on the whole cluster, with its reasons and the totals.
@@ -16,29 +14,42 @@ record OverviewView(
     TopologyView topology,
     RegionCensusCache census,
     BackupView backup,
-    Supplier<FenceSet> fences,
+    LeaderState leader,
+    FeedsView feeds,
     FaultToleranceMonitor tolerance,
     Overloads overloads,
     ClientsView clients)
     implements DashboardView {
 
+  /// @param leaderlessOnAStore the most Regions for which one store knows no leader. Stores notice
+  ///   a failure some seconds before PD does.
   record Overview(
       String verdict,
       List<Verdict.Reason> reasons,
       Nodes stores,
       Nodes pds,
       RegionCensus.Counts regions,
+      int leaderlessOnAStore,
       Capacity capacity,
       List<Fence> writeFences,
       FaultTolerance faultTolerance,
       ScheduleJson backupSchedule) {}
 
   /// @param keyspace null for the whole cluster
-  record Fence(@Nullable Integer keyspace, String reason) {
-    static Fence of(FenceInfo fence) {
+  /// @param keyspaceName null for the whole cluster
+  record Fence(
+      @Nullable Integer keyspace,
+      @Nullable String keyspaceName,
+      String reason,
+      boolean refusesReads) {
+    static final String STANDBY = "standby";
+
+    static Fence of(FenceInfo fence, Keyspaces keyspaces) {
       return new Fence(
           fence.hasKeyspaceId() ? fence.getKeyspaceId() : null,
-          fence.getReason() == FenceInfo.Reason.STANDBY ? "standby" : "cut-over");
+          fence.hasKeyspaceId() ? keyspaces.name(fence.getKeyspaceId()) : null,
+          fence.getReason() == FenceInfo.Reason.STANDBY ? STANDBY : "cut-over",
+          fence.getLastTs() != 0);
     }
   }
 
@@ -57,12 +68,17 @@ record OverviewView(
             .toList();
     var regions = census.get().counts();
     var backups = backup.answer(request);
+    var fences =
+        leader.writeFences().get().getFencesList().stream()
+            .map(fence -> Fence.of(fence, leader.keyspaces()))
+            .toList();
     var verdict =
         new Verdict(
+            fences,
             nodes.pds(),
             stores,
             regions,
-            backups,
+            new Verdict.Copies(backups, feeds.answer(request).standbys()),
             overloads.among(stores),
             clients.blockingTransactions());
     return new Overview(
@@ -74,11 +90,12 @@ record OverviewView(
         new Nodes(
             nodes.pds().size(), nodes.pds().stream().filter(TopologyView.Pd::healthy).count()),
         regions,
+        stores.stream().mapToInt(store -> store.readiness().leaderless()).max().orElse(0),
         new Capacity(
             sum(onePerDisk(stores), StoreJson::capacity),
             sum(onePerDisk(stores), StoreJson::available),
             sum(stores, StoreJson::used)),
-        fences.get().getFencesList().stream().map(Fence::of).toList(),
+        fences,
         tolerance.get(),
         backups.schedule());
   }

@@ -17,6 +17,9 @@ final class ReadinessCache {
   /// An older result is not shown.
   private static final Duration AGE_MAX = Duration.ofSeconds(8);
 
+  /// A node that answers this quickly is shown as it is now, not as the previous reader saw it.
+  private static final Duration REFRESH_WAIT_MAX = Duration.ofMillis(200);
+
   private final Clock clock;
   private final Source source;
   private final Duration waitMax;
@@ -53,6 +56,13 @@ final class ReadinessCache {
   Map<String, NodeReadiness> read(Set<String> addresses) {
     var refreshed = refresh(addresses);
     long now = clock.monotonicNanos();
+    BoundedWait.forAll(
+        refreshed.values().stream()
+            .map(Node::latest)
+            .filter(fetch -> now - fetch.startNanos < REFRESH_WAIT_MAX.toNanos())
+            .map(Fetch::result)
+            .toList(),
+        REFRESH_WAIT_MAX);
     var awaited =
         refreshed.values().stream()
             .filter(node -> node.current(now) == null)

@@ -25,11 +25,13 @@ final class ReadinessClient implements ReadinessCache.Source {
   private static final Pattern ADDRESS =
       Pattern.compile("(?:[\\w.-]+|\\[[0-9A-Fa-f:.]+]):[0-9]{1,5}");
 
-  /// Checks such as `raft-leaders` fail for a moment during every election or split.
+  /// Checks such as `raft-apply` fail for a moment in a healthy cluster.
   private static final Duration LASTING_AFTER = Duration.ofSeconds(10);
 
   /// A new PD leader fails this check until the Regions report, which the verdict judges itself.
   private static final String AWAITS_REGIONS_CHECK = "regions";
+
+  private static final String LEADERS_CHECK = "raft-leaders";
 
   private final PdTls tls;
   private final Clock clock;
@@ -77,7 +79,11 @@ final class ReadinessClient implements ReadinessCache.Source {
             .limit(CHECKS_MAX)
             .map(check -> check(check.getKey(), check.getValue()));
     return new NodeReadiness(
-        report.path("ready").asBoolean(), null, clock.wallMillis(), checks.toList());
+        report.path("ready").asBoolean(),
+        null,
+        clock.wallMillis(),
+        checks.toList(),
+        report.findPath(LEADERS_CHECK).at("/details/late").asInt());
   }
 
   private static NodeReadiness.Check check(String name, JsonNode fields) {
@@ -104,7 +110,7 @@ final class ReadinessClient implements ReadinessCache.Source {
   }
 
   private NodeReadiness failed(String reason) {
-    return new NodeReadiness(null, reason, clock.wallMillis(), List.of());
+    return new NodeReadiness(null, reason, clock.wallMillis(), List.of(), 0);
   }
 
   private static String describe(Throwable thrown) {
@@ -115,7 +121,10 @@ final class ReadinessClient implements ReadinessCache.Source {
     return switch (cause) {
       case ResponseTimeoutException _ -> "no response within " + TIMEOUT.toSeconds() + " s";
       case ContentTooLargeException _ -> "the response exceeds " + RESPONSE_BYTES_MAX + " bytes";
-      default -> cut(Objects.requireNonNullElse(cause.getMessage(), "the connection failed"));
+      default ->
+          cut(
+              Wording.plain(
+                  Objects.requireNonNullElse(cause.getMessage(), "the connection failed")));
     };
   }
 

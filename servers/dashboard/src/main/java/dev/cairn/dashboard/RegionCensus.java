@@ -2,6 +2,7 @@ package dev.cairn.dashboard;
 
 import dev.cairn.pd.cluster.RegionInfo;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -10,10 +11,17 @@ final class RegionCensus {
   private final List<RegionInfo> regions;
   private final RegionDiagnosis diagnosis;
   private final Map<RegionProblem, List<RegionInfo>> byProblem = new EnumMap<>(RegionProblem.class);
+  private final Map<Long, Integer> leadersByStore = new HashMap<>();
 
   RegionCensus(List<RegionInfo> regions, RegionDiagnosis diagnosis) {
     this.regions = List.copyOf(regions);
     this.diagnosis = diagnosis;
+    for (var info : regions) {
+      var leader = diagnosis.liveLeader(info);
+      if (leader != null) {
+        leadersByStore.merge(leader.store(), 1, Integer::sum);
+      }
+    }
     for (var problem : RegionProblem.values()) {
       byProblem.put(
           problem, regions.stream().filter(info -> diagnosis.has(info, problem)).toList());
@@ -38,6 +46,11 @@ final class RegionCensus {
 
   List<RegionInfo> with(RegionProblem problem) {
     return byProblem.getOrDefault(problem, List.of());
+  }
+
+  /// The Regions that the store leads. A dead store leads none, nor does one without a majority.
+  int leadersOn(long store) {
+    return leadersByStore.getOrDefault(store, 0);
   }
 
   RegionDiagnosis diagnosis() {

@@ -34,7 +34,9 @@ final class RegionCensusCache {
 
   synchronized RegionCensus get() {
     var census = cached.get();
-    if (census == null || clock.monotonicNanos() - cachedNanos >= AGE_MAX.toNanos()) {
+    if (census == null
+        || clock.monotonicNanos() - cachedNanos >= AGE_MAX.toNanos()
+        || !census.diagnosis().liveStores().equals(stores.liveIds())) {
       census = new RegionCensus(driver.allRegions(), diagnosis());
       cached = new WeakReference<>(census);
       cachedNanos = clock.monotonicNanos();

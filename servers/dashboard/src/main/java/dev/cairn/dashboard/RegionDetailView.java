@@ -66,7 +66,8 @@ record RegionDetailView(PlacementDriver driver, RegionCensusCache censusCache, P
       var store = "store " + driver.storeTitle(peer.store()) + ": ";
       switch (read.state()) {
         case SUCCESS -> positions.put(peer.id(), read.resultNow());
-        case FAILED -> errors.add(store + read.exceptionNow().getMessage());
+        case FAILED ->
+            errors.add(store + Wording.plain(String.valueOf(read.exceptionNow().getMessage())));
         case RUNNING, CANCELLED -> errors.add(store + "it did not respond in time");
       }
     });

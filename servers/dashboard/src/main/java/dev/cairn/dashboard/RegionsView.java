@@ -4,8 +4,8 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -13,21 +13,22 @@ import org.jspecify.annotations.Nullable;
 ///
 /// | `by` | `q` | result |
 /// |---|---|---|
-/// | `key` | a user key | the Regions from the one that holds it |
+/// | `key` | a transactional key | the Regions from the one that holds it |
+/// | `raw` | a raw key | the same |
 /// | `hex` | a key as in Region boundaries | the same |
 /// | `id` | a Region id | that Region, whatever the filter |
 ///
-/// Boundaries compare with the encoded form of transactional and API V2 keys, but with raw keys of
-/// API V1 as they are. PD cannot tell which a user key is. If the two forms lie in different
-/// Regions, both are marked.
-record RegionsView(PlacementDriver driver, RegionCensusCache censusCache, PageCursors cursors)
+/// In API V2, `keyspace` names the key's keyspace. Boundaries compare with the encoded form of
+/// transactional and API V2 keys, but with raw keys of API V1 as they are.
+record RegionsView(
+    PlacementDriver driver, Keyspaces keyspaces, RegionCensusCache censusCache, PageCursors cursors)
     implements DashboardView {
   private static final int LIMIT_DEFAULT = 50;
   private static final int LIMIT_MAX = 200;
 
   /// @param matched the Regions that pass the filter
   /// @param next the `from` parameter for the next page; null on the last
-  /// @param note explains an ambiguous search result
+  /// @param note says where the other API has the searched key
   record Page(
       int total,
       int matched,
@@ -38,15 +39,15 @@ record RegionsView(PlacementDriver driver, RegionCensusCache censusCache, PageCu
   @Override
   public Page answer(ViewRequest request) {
     int limit = request.integer("limit", LIMIT_DEFAULT, 1, LIMIT_MAX);
-    var keys = searchKeys(request);
+    var key = searchKey(request, request.text("by", "key"));
     var census = censusCache.get();
     var candidates = filter(census, request.text("filter", "all"));
-    if (keys.isEmpty() && !request.text("q", "").isEmpty()) {
+    if (key == null && !request.text("q", "").isEmpty()) {
       return byId(request, census.all().size());
     }
     var from =
         request.text("from", "").isEmpty()
-            ? keys.stream().min(Comparator.naturalOrder()).orElse(Key.EMPTY)
+            ? Objects.requireNonNullElse(key, Key.EMPTY)
             : cursors.resolve(request.id("from"));
     int first = firstEndingAfter(candidates, from);
     int end = Math.min(candidates.size(), first + limit);
@@ -55,32 +56,32 @@ record RegionsView(PlacementDriver driver, RegionCensusCache censusCache, PageCu
         census.all().size(),
         candidates.size(),
         end < candidates.size() ? cursors.issue(candidates.get(end)) : null,
-        note(census.all(), keys),
+        key == null ? null : note(request, key),
         candidates.subList(first, end).stream()
-            .map(info ->
-                converter.convert(info, keys.stream().anyMatch(info.region().range()::contains)))
+            .map(
+                info -> converter.convert(info, key != null && info.region().range().contains(key)))
             .toList());
   }
 
-  /// The forms of the searched key, the encoded one first; none unless a key is searched.
-  private static List<Key> searchKeys(ViewRequest request) {
-    var by = request.text("by", "key");
+  /// The searched key as Region boundaries have it; null unless a key is searched.
+  private @Nullable Key searchKey(ViewRequest request, String by) {
     var query = request.text("q", "");
-    if (!List.of("key", "hex", "id").contains(by)) {
-      throw new IllegalArgumentException("by must be key, hex or id, not '" + by + "'");
+    if (!List.of("key", "raw", "hex", "id").contains(by)) {
+      throw new IllegalArgumentException("by must be key, raw, hex or id, not '" + by + "'");
     }
     if (query.isEmpty() || by.equals("id")) {
-      return List.of();
+      return null;
     }
     if (request.isRedacted()) {
       throw new IllegalArgumentException(
           "keys are redacted (security.redact-info-log); search by Region id");
     }
     if (by.equals("hex")) {
-      return List.of(SearchKey.ofHex(query));
+      return SearchKey.ofHex(query);
     }
-    var key = SearchKey.ofText(query);
-    return List.of(Key.of(MemComparable.encode(key.bytes())), key);
+    boolean isRaw = by.equals("raw");
+    var key = keyspaces.withPrefix(SearchKey.ofText(query), request.text("keyspace", ""), isRaw);
+    return isRaw && !driver.isApiV2() ? key : Key.of(MemComparable.encode(key.bytes()));
   }
 
   private Page byId(ViewRequest request, int total) {
@@ -112,20 +113,18 @@ record RegionsView(PlacementDriver driver, RegionCensusCache censusCache, PageCu
     return census.all().stream().filter(info -> ids.contains(info.id())).toList();
   }
 
-  private static @Nullable String note(List<RegionInfo> all, List<Key> keys) {
-    var holders =
-        keys.stream()
-            .flatMap(key ->
-                all.subList(firstEndingAfter(all, key), all.size()).stream()
-                    .limit(1)
-                    .filter(info -> info.region().range().contains(key)))
-            .map(info -> Long.toUnsignedString(info.id()))
-            .distinct()
-            .toList();
-    return holders.size() < 2
+  private @Nullable String note(ViewRequest request, Key searched) {
+    var by = request.text("by", "key");
+    if (by.equals("hex")) {
+      return null;
+    }
+    boolean isRaw = by.equals("raw");
+    var other = searchKey(request, isRaw ? "key" : "raw");
+    var holder = other == null ? null : driver.regionOf(other);
+    return holder == null || holder.region().range().contains(searched)
         ? null
-        : "A transactional or API V2 key is in Region %s; a raw key of API V1 is in Region %s."
-            .formatted(holders.getFirst(), holders.getLast());
+        : "The %s key of that name is in Region %s."
+            .formatted(isRaw ? "transactional" : "raw", Long.toUnsignedString(holder.id()));
   }
 
   /// The index of the Region that holds `key`, or else of the next one.

@@ -25,7 +25,19 @@ record ScheduleJson(
     @Nullable Long nextRun) {
   record LastBackup(long time, long ageMillis, long bytes) {}
 
-  record Window(long from, long to) {}
+  /// @param rawGaps the times in it to which raw keys may not be restorable
+  record Window(long from, long to, List<Gap> rawGaps) {
+    static Window of(BackupScheduleResponse.Window window) {
+      return new Window(
+          millis(window.from()),
+          millis(window.to()),
+          window.rawGaps().stream()
+              .map(gap -> new Gap(millis(gap.from()), millis(gap.to())))
+              .toList());
+    }
+  }
+
+  record Gap(long from, long to) {}
 
   record Failure(long time, long ageMillis, String message) {}
 
@@ -50,7 +62,7 @@ record ScheduleJson(
         backup == null
             ? null
             : new LastBackup(millis(backup.time()), age(backup.time(), nowMillis), backup.bytes()),
-        window == null ? null : new Window(millis(window.from()), millis(window.to())),
+        window == null ? null : Window.of(window),
         failure == null
             ? null
             : new Failure(

@@ -12,7 +12,8 @@ final class SearchKey {
 
   private SearchKey() {}
 
-  /// Reverses [dev.cairn.base.bytes.Printable#of]. Any other character stands for its UTF-8 bytes.
+  /// Reverses [dev.cairn.base.bytes.Printable#readable]. Any other character stands for its UTF-8
+  /// bytes.
   static Key ofText(String text) {
     var bytes = new ByteArrayOutputStream();
     var escape = ESCAPE.matcher(text);

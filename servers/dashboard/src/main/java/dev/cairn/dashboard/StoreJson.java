@@ -45,11 +45,14 @@ record StoreJson(
   static final String SUSPECT = "suspect";
   static final String UNHEALTHY = "unhealthy";
 
-  static StoreJson of(StoreState store, NodeReadiness readiness) {
+  /// @param areLeadersMissing whether any store knows no leader for some Region. A store that does
+  ///   not answer is then the likely cause, although its heartbeats are not overdue yet.
+  static StoreJson of(
+      StoreState store, NodeReadiness readiness, int leaders, boolean areLeadersMissing) {
     var info = store.info();
     var meta = info.meta();
     var stats = info.stats();
-    var reasons = reasons(store, readiness);
+    var reasons = reasons(store, readiness, areLeadersMissing);
     boolean hasDisk = stats.capacity() > 0;
     boolean failed =
         (store.isDead() && !info.isInPlannedStop()) || store.checks() == StoreHealthStatus.OFFLINE;
@@ -65,7 +68,7 @@ record StoreJson(
         failed ? UNHEALTHY : healthIfResponding,
         reasons,
         stats.slowScore() > 0 && !store.isDead() ? stats.slowScore() : null,
-        store.totals().leaders(),
+        leaders,
         store.totals().peers(),
         hasDisk ? stats.capacity() : null,
         hasDisk ? stats.available() : null,
@@ -96,7 +99,8 @@ record StoreJson(
     return state.equals(condition.label());
   }
 
-  private static List<String> reasons(StoreState store, NodeReadiness readiness) {
+  private static List<String> reasons(
+      StoreState store, NodeReadiness readiness, boolean areLeadersMissing) {
     var info = store.info();
     if (info.condition() == StoreInfo.Condition.TOMBSTONE) {
       return List.of("it was removed from the cluster");
@@ -127,6 +131,9 @@ record StoreJson(
           "it has corrupt data in " + Wording.count(stats.damagedRegions().size(), "Region"));
     }
 
+    if (areLeadersMissing && readiness.ready() == null && readiness.checkedAt() != null) {
+      reasons.add("it does not answer at its status address (" + readiness.error() + ")");
+    }
     readiness.failures().forEach(check -> reasons.add("it is not ready (" + check + ")"));
     readiness.warnings().forEach(check -> reasons.add("it fails a check (" + check + ")"));
     return reasons;

@@ -20,6 +20,7 @@ record TopologyView(
     Membership membership,
     String scheme,
     StoreStates stores,
+    RegionCensusCache census,
     ReadinessCache readiness)
     implements DashboardView {
 
@@ -56,6 +57,8 @@ record TopologyView(
                   Objects.requireNonNull(results.get(address)).shownTo(request);
               case StatusEndpoint.Unreachable(var reason) -> NodeReadiness.unknown(reason);
             };
+    var regions = census.get();
+    boolean areLeadersMissing = results.values().stream().anyMatch(node -> node.leaderless() > 0);
     return new Topology(
         members.stream()
             .sorted(Comparator.comparing(Member::name))
@@ -63,7 +66,12 @@ record TopologyView(
             .toList(),
         leader.driver().inspect(scheduling -> scheduling.settings().replication().locationLabels()),
         states.stream()
-            .map(store -> StoreJson.of(store, readinessAt.apply(endpoint(store))))
+            .map(store ->
+                StoreJson.of(
+                    store,
+                    readinessAt.apply(endpoint(store)),
+                    regions.leadersOn(store.info().id()),
+                    areLeadersMissing))
             .toList());
   }
 

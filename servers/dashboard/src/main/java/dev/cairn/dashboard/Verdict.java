@@ -9,20 +9,23 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Judges the cluster. The first row that applies is the verdict.
+/// Judges the cluster, for the dashboard and for `cairn status`. The first row that applies is the
+/// verdict.
 ///
 /// | verdict | when |
 /// |---|---|
 /// | unavailable | a Region has no leader |
 /// | starting | the PD leader has not heard from more than a tenth of the Regions, or there are none |
-/// | degraded | there is a warning |
+/// | degraded | there is a warning other than a fence |
 /// | starting | the PD leader has not heard from some Region or store |
+/// | fenced | a write fence covers the cluster or a keyspace |
 /// | healthy | otherwise |
 final class Verdict {
   private static final String CRITICAL = "critical";
+  private static final String FENCE = "write fence";
   private static final String WARNING = "warning";
   private static final String INFO = "info";
-  private static final List<String> SEVERITIES = List.of(CRITICAL, WARNING, INFO);
+  private static final List<String> SEVERITIES = List.of(CRITICAL, FENCE, WARNING, INFO);
 
   /// Further reasons of one severity on one page are only counted.
   private static final int REASONS_PER_GROUP_MAX = 5;
@@ -33,19 +36,24 @@ final class Verdict {
   private final RegionCensus.Counts regions;
   private boolean awaitsStores;
 
-  /// @param page the dashboard page with the details
+  /// @param page the dashboard page with the details; empty if there is none
   /// @param filter the filter for the Regions page, if any
   record Reason(String severity, String text, String page, @Nullable String filter) {}
 
+  /// What keeps copies of the data.
+  record Copies(BackupView.Backup backup, List<FeedsView.Standby> standbys) {}
+
   /// `stores` has no tombstones.
   Verdict(
+      List<OverviewView.Fence> fences,
       List<TopologyView.Pd> pds,
       List<StoreJson> stores,
       RegionCensus.Counts regions,
-      BackupView.Backup backup,
+      Copies copies,
       List<Overloads.Overload> overloads,
       List<String> blockingTransactions) {
     this.regions = regions;
+    fences.forEach(this::judgeFence);
     judgeRegions();
     pds.forEach(this::judgePd);
     stores.stream()
@@ -55,9 +63,11 @@ final class Verdict {
         each -> add(each.isSustained() ? WARNING : INFO, "requests", each.describe()));
     blockingTransactions.forEach(text -> add(WARNING, "clients", text));
     judgeUnknownReadiness(stores);
+    var backup = copies.backup();
     judgeSchedule(backup.schedule());
     backup.logTasks().forEach(this::judgeLogTask);
     backup.gc().forEach(this::judgeGc);
+    copies.standbys().forEach(this::judgeStandby);
   }
 
   String label() {
@@ -70,7 +80,10 @@ final class Verdict {
     if (has(WARNING)) {
       return "degraded";
     }
-    return regions.unreported() > 0 || regions.gaps() > 0 || awaitsStores ? "starting" : "healthy";
+    if (regions.unreported() > 0 || regions.gaps() > 0 || awaitsStores) {
+      return "starting";
+    }
+    return has(FENCE) ? "fenced" : "healthy";
   }
 
   /// The reasons, most severe first.
@@ -95,6 +108,23 @@ final class Verdict {
 
   private boolean has(String severity) {
     return reasons.stream().anyMatch(reason -> reason.severity.equals(severity));
+  }
+
+  private void judgeFence(OverviewView.Fence fence) {
+    var scope = fence.keyspaceName() == null ? "The cluster" : "Keyspace " + fence.keyspaceName();
+    var remedy =
+        fence.reason().equals(OverviewView.Fence.STANDBY)
+            ? ", until 'cairn replicate --cut-over' makes it the primary"
+            : "; its clients must use the new primary";
+    var reads = fence.refusesReads() ? ", and also reads" : "";
+    add(FENCE, "", scope + " refuses writes (" + fence.reason() + ")" + reads + remedy);
+  }
+
+  private void judgeStandby(FeedsView.Standby standby) {
+    if (standby.lagging()) {
+      var lag = Wording.duration(standby.lagMillis());
+      add(WARNING, "feeds", "Standby " + standby.id() + " is " + lag + " behind");
+    }
   }
 
   private void judgeRegions() {
@@ -190,7 +220,8 @@ final class Verdict {
   private void mentionChecks(String node, NodeReadiness readiness) {
     var notices = readiness.notices();
     if (!notices.isEmpty()) {
-      add(INFO, "topology", node + " fails a check (" + String.join("; ", notices) + ")");
+      var severity = readiness.leaderless() > 0 ? WARNING : INFO;
+      add(severity, "topology", node + " fails a check (" + String.join("; ", notices) + ")");
     }
   }
 

@@ -14,6 +14,9 @@ public final class ViewRequest {
   /// before the end mark.
   private static final Pattern MARKED = Pattern.compile("‹([^›]*)›?");
 
+  /// Stores report only this much of a key.
+  private static final int REPORTED_KEY_BYTES_MAX = 128;
+
   private final QueryParams parameters;
   private final boolean redacted;
 
@@ -65,9 +68,11 @@ public final class ViewRequest {
 
   /// A key from a store's report. A store that redacts keys sends an empty one.
   KeyJson reportedKey(ByteString key) {
-    return redacted || key.isEmpty()
-        ? KeyJson.REDACTED
-        : KeyJson.of(Key.of(key.toByteArray()), false);
+    if (redacted || key.isEmpty()) {
+      return KeyJson.REDACTED;
+    }
+    var shown = KeyJson.of(Key.of(key.toByteArray()), false);
+    return new KeyJson(shown.text(), shown.hex(), false, key.size() >= REPORTED_KEY_BYTES_MAX);
   }
 
   /// A message from another node for display. It may quote a key without marking it, so redaction
@@ -78,6 +83,6 @@ public final class ViewRequest {
 
   /// A message for display, without the keys that it quotes if they are redacted.
   public String message(String text) {
-    return MARKED.matcher(text).replaceAll(redacted ? "?" : "$1");
+    return MARKED.matcher(Wording.plain(text)).replaceAll(redacted ? "?" : "$1");
   }
 }

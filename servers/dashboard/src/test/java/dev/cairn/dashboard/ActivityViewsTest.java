@@ -106,7 +106,7 @@ final class ActivityViewsTest {
         1,
         StoreActivity.newBuilder()
             .addContendedKeys(ContendedKey.newBuilder().setKey(ByteString.copyFromUtf8("alice"))));
-    var view = new RequestsView(cluster.views.activities());
+    var view = cluster.views.overview().clients().requests();
     assertThat(view.answer(request("")).contended().getFirst().key().text()).isEqualTo("alice");
     assertThat(view.answer(ViewCluster.redacted("")).contended().getFirst().key())
         .isEqualTo(KeyJson.REDACTED);
@@ -164,5 +164,67 @@ final class ActivityViewsTest {
     assertThat(cluster.views.jobs().answer(request("")).runs())
         .map(JobsView.Run::state)
         .containsExactly("not reporting");
+  }
+
+  @Test
+  void afterAChangeOfLeaderEachKeyHasOneRowWithItsKeyspace() {
+    cluster.useApiV2();
+    var key = ByteString.copyFromUtf8("x\0\0\1заказ/日本語");
+    for (int store : List.of(1, 2)) {
+      report(
+          store,
+          1,
+          StoreActivity.newBuilder()
+              .addContendedKeys(
+                  ContendedKey.newBuilder()
+                      .setKey(key)
+                      .setCount(5)
+                      .setLastUnixMs(store)
+                      .addClients("app" + store))
+              .setClients(
+                  ClientReport.newBuilder()
+                      .addLocks(HeldLock.newBuilder().setStartTs(7).setKey(key))));
+    }
+
+    var clients = cluster.views.overview().clients().answer(request(""));
+    assertThat(clients.contended())
+        .map(row ->
+            "%s %s %d %s".formatted(row.keyspace(), row.key().text(), row.count(), row.clients()))
+        .containsExactly("shop заказ/日本語 10 [app1, app2]");
+    assertThat(clients.locks())
+        .map(row -> row.keyspace() + " " + row.key().text())
+        .containsExactly("shop заказ/日本語");
+    assertThat(cluster.views.overview().clients().answer(ViewCluster.redacted("")).toString())
+        .doesNotContain("shop", "заказ");
+  }
+
+  @Test
+  void blockingLocksComeFirstAndKeepTheirOrder() {
+    for (long jitter : List.of(-10L, 10L)) {
+      var locks = ClientReport.newBuilder().addLocks(HeldLock.newBuilder().setStartTs(1));
+      for (int startTs : List.of(2, 3)) {
+        locks.addLocks(
+            HeldLock.newBuilder().setStartTs(startTs).setBlockingMs(5000L + jitter * startTs));
+      }
+      reportClients(1, locks);
+      assertThat(cluster.views.overview().clients().answer(request("")).locks())
+          .map(ClientsView.Lock::transaction)
+          .containsExactly("2", "3", "1");
+    }
+  }
+
+  @Test
+  void scheduledRunsAreListedAmongTheCommandsWithTheirFailure() {
+    var job = JobRecord.newBuilder().setState(JobRecord.State.FAILED);
+    cluster.jobs.add(
+        KeyValue.newBuilder().setValue(job.setStartUnixMs(2).build().toByteString()).build());
+    cluster.scheduledRuns.add(job.setStartUnixMs(1).setFailure("disk full").build());
+    cluster.scheduledRuns.add(job.setStartUnixMs(3).setFailure("cannot read ‹k1›").build());
+
+    assertThat(cluster.views.jobs().answer(request("")).runs())
+        .map(JobsView.Run::failure)
+        .containsExactly("cannot read k1", "", "disk full");
+    assertThat(cluster.views.jobs().answer(ViewCluster.redacted("")).toString())
+        .doesNotContain("k1");
   }
 }

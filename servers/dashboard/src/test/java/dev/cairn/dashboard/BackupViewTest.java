@@ -2,10 +2,12 @@ package dev.cairn.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.net.pdapi.BackupScheduleResponse;
 import dev.cairn.pd.service.logbackup.LogBackupTasks;
 import dev.cairn.pd.service.safepoint.GcBarrier;
 import dev.cairn.pd.service.safepoint.GcScope;
 import java.time.Duration;
+import java.util.List;
 import kvproto.cairnpb.LogRangeCheckpoint;
 import kvproto.cairnpb.LogTaskHeartbeatRequest;
 import kvproto.cairnpb.StartLogTaskRequest;
@@ -135,5 +137,15 @@ final class BackupViewTest {
     assertThat(cluster.verdict())
         .containsExactly(
             "degraded", "Log backup task log is stalled on 1 store: region 2 is in a flashback");
+  }
+
+  @Test
+  void theRecoverableWindowHasItsGapsOfRawData() {
+    var gap = new BackupScheduleResponse.Gap("1970-01-01T00:00:02Z", "1970-01-01T00:00:03Z");
+    var window =
+        new BackupScheduleResponse.Window(
+            "1970-01-01T00:00:01Z", "1970-01-01T00:00:04Z", List.of(gap));
+    assertThat(ScheduleJson.Window.of(window))
+        .isEqualTo(new ScheduleJson.Window(1000, 4000, List.of(new ScheduleJson.Gap(2000, 3000))));
   }
 }

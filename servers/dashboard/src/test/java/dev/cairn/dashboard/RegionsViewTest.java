@@ -57,12 +57,35 @@ final class RegionsViewTest {
   }
 
   @Test
-  void aKeyWhoseEncodedAndRawFormsLieInDifferentRegionsMatchesBoth() {
+  void aSearchMarksOnlyTheRegionOfTheChosenApiAndNamesTheOther() {
     split(encoded("g"), encoded("p"));
-    assertThat(ids("q=g")).containsExactly("10*", "11*", "12");
+
+    assertThat(ids("q=g")).containsExactly("11*", "12");
     assertThat(cluster.regions("q=g").note())
-        .isEqualTo(
-            "A transactional or API V2 key is in Region 11; a raw key of API V1 is in Region 10.");
+        .isEqualTo("The raw key of that name is in Region 10.");
+    assertThat(ids("by=raw&q=g")).containsExactly("10*", "11", "12");
+    assertThat(cluster.regions("by=raw&q=g").note())
+        .isEqualTo("The transactional key of that name is in Region 11.");
+  }
+
+  @Test
+  void inApiV2ASearchAddsThePrefixOfTheKeyspace() {
+    cluster.useApiV2();
+    split(encoded("r\0\0\0"), encoded("r\0\0\1"), encoded("x\0\0\0"), encoded("x\0\0\1"));
+
+    assertThat(ids("q=a")).startsWith("13*");
+    assertThat(ids("q=a&keyspace=shop")).startsWith("14*");
+    assertThat(ids("by=raw&q=a&keyspace=shop")).startsWith("12*");
+    assertThat(ids("q=r%5Cx00%5Cx00%5Cx00a")).as("with its prefix").startsWith("11*");
+    assertThatThrownBy(() -> ids("q=a&keyspace=shpo"))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("shpo");
+  }
+
+  @Test
+  void lettersAreShownButInvisibleCharactersAreEscaped() {
+    assertThat(KeyJson.of(encoded("заказ/日本語\u200b"), true).text())
+        .isEqualTo("заказ/日本語\\xE2\\x80\\x8B");
   }
 
   @Test

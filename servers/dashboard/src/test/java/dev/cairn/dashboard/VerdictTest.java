@@ -10,6 +10,7 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.Peer;
+import dev.cairn.net.placement.FeedTotals;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.pd.api.tls.PdTls;
 import dev.cairn.pd.cluster.RegionInfo;
@@ -29,6 +30,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import kvproto.cairnpb.BackupScheduleRecord;
+import kvproto.cairnpb.FenceInfo;
+import kvproto.cairnpb.FenceSet;
 import kvproto.cairnpb.LogTaskStatusResponse;
 import org.junit.jupiter.api.Test;
 
@@ -204,17 +207,17 @@ final class VerdictTest {
   @Test
   void aBriefOrAdvisoryFailureIsMentionedButDoesNotDegradeTheCluster() {
     cluster.readiness.put("pd:2379", reported("clock", "advisory", 3_600_000));
-    cluster.readiness.put("store2:20180", reported("raft-leaders", "full", 1000));
+    cluster.readiness.put("store2:20180", reported("raft-apply", "full", 1000));
     assertThat(cluster.verdict())
         .containsExactly(
             "healthy",
             "PD member pd fails a check (clock: why)",
-            "Store 2 fails a check (raft-leaders: why)");
+            "Store 2 fails a check (raft-apply: why)");
 
-    cluster.readiness.put("store2:20180", reported("raft-leaders", "full", 10_000));
+    cluster.readiness.put("store2:20180", reported("raft-apply", "full", 10_000));
     cluster.pass(Duration.ofSeconds(3));
     assertThat(cluster.verdict())
-        .startsWith("degraded", "Store 2 is suspect: it fails a check (raft-leaders: why)");
+        .startsWith("degraded", "Store 2 is suspect: it fails a check (raft-apply: why)");
   }
 
   @Test
@@ -228,7 +231,8 @@ final class VerdictTest {
     var report =
         """
         {"ready": true, "subsystems": {"any": {"%s": {"ready": false, "counts": false,
-          "level": "%s", "since_unix_ms": 5, "last_look_unix_ms": %d, "message": "why"}}}}
+          "level": "%s", "since_unix_ms": 5, "last_look_unix_ms": %d, "message": "why",
+          "details": {"regions": 103, "late": 103}}}}}
         """
             .formatted(check, level, 5 + millis);
     return new ReadinessClient(new PdTls(Tls.NONE, null, SystemEnv.create().loops()), cluster.clock)
@@ -274,7 +278,8 @@ final class VerdictTest {
         !status.equals(NodeReadiness.FAIL),
         null,
         1L,
-        List.of(new NodeReadiness.Check(check, status, detail, /* degrades= */ true)));
+        List.of(new NodeReadiness.Check(check, status, detail, /* degrades= */ true)),
+        0);
   }
 
   @Test
@@ -380,5 +385,81 @@ final class VerdictTest {
         .last()
         .asString()
         .contains("has been due since");
+  }
+
+  @Test
+  void aStoreThatKnowsNoLeadersDegradesTheClusterAtOnce() {
+    assertThat(cluster.verdict()).containsExactly("healthy");
+    cluster.readiness.put("store2:20180", reported("raft-leaders", "full", 0));
+    cluster.pass(Duration.ofSeconds(3));
+
+    assertThat(cluster.verdict())
+        .containsExactly("degraded", "Store 2 fails a check (raft-leaders: why)");
+    assertThat(cluster.overview().leaderlessOnAStore()).isEqualTo(103);
+
+    cluster.readiness.put("store3:20180", new NodeReadiness(null, "refused", 1L, List.of(), 0));
+    cluster.pass(Duration.ofSeconds(3));
+    assertThat(cluster.verdict())
+        .contains("Store 3 is suspect: it does not answer at its status address (refused)");
+  }
+
+  @Test
+  void noStoreIsCreditedWithARegionThatHasNoLeader() {
+    cluster.report(10, "", "m", 1, 2, 3);
+    cluster.report(11, "m", "", 2, 1, 3);
+    assertThat(leaders()).containsExactly(1, 1, 0, 0);
+
+    cluster.kill(2, 3);
+    assertThat(leaders()).containsOnly(0);
+  }
+
+  private List<Integer> leaders() {
+    return cluster.views.topology().answer(ViewCluster.request("")).stores().stream()
+        .map(StoreJson::leaders)
+        .toList();
+  }
+
+  @Test
+  void aFencedClusterIsNotHealthyAndItsFenceHidesNoFault() {
+    cluster.gc.keyspaces().create("shop", Map.of());
+    cluster.fences =
+        FenceSet.newBuilder()
+            .addFences(FenceInfo.newBuilder().setReason(FenceInfo.Reason.STANDBY).setKeyspaceId(1))
+            .build();
+    assertThat(cluster.verdict())
+        .containsExactly(
+            "fenced",
+            "Keyspace shop refuses writes (standby), until 'cairn replicate --cut-over' makes it the primary");
+
+    cluster.fences =
+        FenceSet.newBuilder()
+            .addFences(FenceInfo.newBuilder().setReason(FenceInfo.Reason.CUT_OVER).setLastTs(1))
+            .build();
+    cluster.kill(3);
+    assertThat(cluster.verdict())
+        .startsWith(
+            "degraded",
+            "The cluster refuses writes (cut-over), and also reads; its clients must use the new primary");
+  }
+
+  @Test
+  void aNetworkErrorIsShownWithoutTheSystemCall() {
+    var error = "finishConnect(..) failed with error(-111): Connection refused";
+    cluster.readiness.put("store2:20180", failing(NodeReadiness.FAIL, "pd", error));
+    assertThat(cluster.verdict())
+        .contains("Store 2 is suspect: it is not ready (pd: Connection refused)");
+  }
+
+  @Test
+  void aStandbyThatFallsBehindDegradesItsPrimary() {
+    cluster.gc.update(
+        cluster.gc.scopeOf(0),
+        points ->
+            points.setBarrier(FeedTotals.REPLICATION_PREFIX + "7", cluster.timestamp(), 3600));
+    cluster.pass(Duration.ZERO);
+    assertThat(cluster.verdict()).containsExactly("healthy");
+
+    cluster.pass(Duration.ofMinutes(2));
+    assertThat(cluster.verdict()).containsExactly("degraded", "Standby 7 is 2 min behind");
   }
 }

@@ -11,6 +11,7 @@ import dev.cairn.base.testing.ManualClock;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
+import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.net.pdapi.BackupScheduleResponse;
 import dev.cairn.net.pdapi.PdJson;
@@ -47,6 +48,7 @@ import java.util.concurrent.Executor;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import kvproto.cairnpb.FenceSet;
+import kvproto.cairnpb.JobRecord;
 import kvproto.cairnpb.ShedReport;
 import kvproto.mvccpb.KeyValue;
 
@@ -54,7 +56,7 @@ import kvproto.mvccpb.KeyValue;
 /// and Region 10, which covers all keys and is led by store 1, with followers on 2 and 3.
 final class ViewCluster {
   static final long CAPACITY = 1000;
-  static final NodeReadiness READY = new NodeReadiness(true, null, 1L, List.of());
+  static final NodeReadiness READY = new NodeReadiness(true, null, 1L, List.of(), 0);
 
   final ManualClock clock = new ManualClock();
   final Set<Long> silentStores = new HashSet<>();
@@ -71,6 +73,8 @@ final class ViewCluster {
   /// As PD's route gives it.
   ObjectNode backupSchedule = PdJson.MAPPER.valueToTree(BackupScheduleResponse.Summary.NONE);
 
+  final List<JobRecord> scheduledRuns = new ArrayList<>();
+  FenceSet fences = FenceSet.getDefaultInstance();
   ShedReport shedByPd = ShedReport.getDefaultInstance();
 
   /// Delivers the nodes' answers.
@@ -126,18 +130,33 @@ final class ViewCluster {
                 driver,
                 HealthConfig.DEFAULT,
                 _ -> true,
+                new Keyspaces(driver, gc.keyspaces()),
                 gc,
                 logTasks,
                 logs,
                 _ -> jobs,
-                FenceSet::getDefaultInstance,
+                () -> fences,
                 () -> backupSchedule,
+                () -> scheduledRuns,
                 () -> shedByPd),
             new Membership(meta, 1, () -> 1),
             "http",
             address ->
                 CompletableFuture.supplyAsync(
                     () -> readiness.getOrDefault(address, READY), readinessExecutor));
+  }
+
+  /// Has all stores report API V2, and creates the keyspace `shop` with the id 1.
+  void useApiV2() {
+    for (var store : driver.stores()) {
+      driver.withCluster(raft -> {
+        raft.rawFormats().report(store.id(), RawFormat.V2);
+        return true;
+      });
+    }
+    driver.tick();
+    assertThat(driver.isApiV2()).isTrue();
+    gc.keyspaces().create("shop", Map.of());
   }
 
   void join(long id) {

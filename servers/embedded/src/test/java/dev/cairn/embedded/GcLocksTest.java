@@ -26,6 +26,7 @@ import kvproto.kvrpcpb.GetResponse;
 import kvproto.kvrpcpb.Mutation;
 import kvproto.kvrpcpb.PrewriteRequest;
 import kvproto.kvrpcpb.PrewriteResponse;
+import kvproto.kvrpcpb.RequestOrigin;
 import kvproto.pdpb.AdvanceGCSafePointRequest;
 import kvproto.pdpb.AdvanceGCSafePointResponse;
 import kvproto.pdpb.AdvanceTxnSafePointRequest;
@@ -171,9 +172,11 @@ final class GcLocksTest {
       RawRpc<Q, R> rpc,
       Function<Context.Builder, Q> request) {
     var sender = new RawSender(connection, codec);
+    Function<Context.Builder, Q> fromTidb =
+        context -> request.apply(context.setRequestOrigin(RequestOrigin.RequestOriginTiDB));
     return new RawExecutor(connection.router(), new RawOptions(TIMEOUT, TIMEOUT, true))
         .await(
             new RawOperation<>(
-                "request", call -> sender.send(call, rpc, key(codec, "t1"), request)));
+                "request", call -> sender.send(call, rpc, key(codec, "t1"), fromTidb)));
   }
 }

@@ -4,32 +4,43 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.base.bytes.Key;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.Change;
 import dev.cairn.client.ChangeSet;
 import dev.cairn.client.Range;
+import dev.cairn.client.Transactions;
 import dev.cairn.client.Watch;
 import dev.cairn.client.WatchOptions;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.feed.FeedTransport;
 import dev.cairn.client.feed.GrpcFeedTransport;
 import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.client.internal.TxnContext;
 import dev.cairn.client.routing.KeyCodec;
+import dev.cairn.client.txn.Rpc;
+import dev.cairn.client.txn.TxnCluster;
+import dev.cairn.client.txn.TxnConfig;
 import java.nio.BufferOverflowException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import kvproto.kvrpcpb.CheckTxnStatusRequest;
 import kvproto.kvrpcpb.CommitRequest;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.PrepareFlashbackToVersionRequest;
 import kvproto.kvrpcpb.PrewriteRequest;
+import kvproto.kvrpcpb.ResolveLockRequest;
+import kvproto.metapb.Peer;
 import kvproto.tikvpb.TikvGrpc;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -263,6 +274,103 @@ final class WatchTest {
     }
   }
 
+  @Test
+  void locksOfOtherKeysBeyondTheQuotaDoNotStopAWatch(EmbeddedCluster cluster) {
+    var client = cluster.client();
+    try (var connection = connect(cluster)) {
+      var _ = prewrite(connection, "l/job/", 5_000, 600_000);
+    }
+    try (var locked = client.watch(Range.prefix("l/job/"));
+        var watch = client.watch(Range.prefix("l/user/"))) {
+      long commit = put(client, "1", "l/user/1");
+      assertThat(watch.next().timestamp()).isEqualTo(commit);
+      assertThat(locked.poll(Duration.ZERO)).isEmpty();
+    }
+  }
+
+  @Test
+  void aLiveTransactionBeyondTheQuotaHoldsOnlyTheCommitsAfterItsStart(EmbeddedCluster cluster) {
+    var client = cluster.client();
+    long checkpoint = client.txn().timestamp();
+    long earlier = put(client, "1", "m/earlier");
+    try (var connection = connect(cluster);
+        var watch = client.watch(Range.prefix("m/"), checkpoint)) {
+      long startTs = prewrite(connection, "m/", 5_000, 600_000);
+      long later = put(client, "1", "m/later");
+      assertThat(watch.next().timestamp()).isEqualTo(earlier);
+      while (watch.checkpoint().orElseThrow() < startTs) {
+        assertThat(watch.poll(Duration.ofMillis(100))).isEmpty();
+      }
+      assertThat(watch.checkpoint()).hasValue(startTs);
+
+      var commit =
+          ResolveLockRequest.newBuilder()
+              .setContext(contextOf(connection, "m/0"))
+              .setStartVersion(startTs)
+              .setCommitVersion(client.txn().timestamp());
+      assertThat(storeOf(connection, commit.getContext()).kvResolveLock(commit.build()).toString())
+          .isEmpty();
+      assertThat(watch.next().timestamp()).isEqualTo(later);
+      assertThat(watch.next().changes()).hasSize(5_000);
+    }
+  }
+
+  @Test
+  void aDeadTransactionCostsOneStatusCheckAndOneResolutionPerRegion(EmbeddedCluster cluster) {
+    var client = cluster.client();
+    var real = client.txn().context();
+    var recorded = new RecordingCluster(real.cluster());
+    var resolver = TxnContext.of(recorded, real.router(), TxnConfig.DEFAULT).client();
+    var transactions =
+        new Transactions(
+            new TxnContext(
+                resolver, recorded, real.router(), real.codec(), real.timeout(), real.calls()));
+    try (var connection = connect(cluster);
+        var transport = new GrpcFeedTransport(connection, 0)) {
+      long startTs = prewrite(connection, "n/", 2_200, 1);
+      cluster.txnRegions().splitAt("n/3");
+      try (var watch =
+          new Watch(transactions, transport, Range.prefix("n/"), WatchOptions.from(startTs))) {
+        long later = put(client, "1", "n/later");
+        assertThat(watch.next().timestamp()).isEqualTo(later);
+      }
+    }
+    assertThat(recorded.requests).filteredOn(CheckTxnStatusRequest.class::isInstance).hasSize(1);
+    // If a store is slow, the client also removes some locks by key.
+    assertThat(recorded.requests)
+        .filteredOn(one -> one instanceof ResolveLockRequest request && request.getKeysCount() == 0)
+        .hasSize(2);
+  }
+
+  @Test
+  void aScanGetsPastAValueBeyondTheQuota(EmbeddedCluster cluster) {
+    var client = cluster.client();
+    long checkpoint = client.txn().timestamp();
+    long small = put(client, "x".repeat(40 << 10), "o/1");
+    long large = put(client, "x".repeat(1 << 20), "o/2");
+    try (var watch = client.watch(Range.prefix("o/"), checkpoint)) {
+      assertThat(watch.next().timestamp()).isEqualTo(small);
+      assertThat(watch.next().timestamp()).isEqualTo(large);
+    }
+  }
+
+  @Test
+  void aWatchAdvancesWhileEachWriteExceedsTheQuota(EmbeddedCluster cluster) {
+    var client = cluster.client();
+    var value = "x".repeat(530 << 10);
+    long checkpoint = client.txn().timestamp();
+    var commits = new ArrayList<>(List.of(put(client, value, "p/0")));
+    try (var watch = client.watch(Range.prefix("p/"), checkpoint)) {
+      var first = Optional.<ChangeSet>empty();
+      while (first.isEmpty()) {
+        commits.add(put(client, value, "p/" + commits.size()));
+        first = watch.poll(Duration.ofMillis(25));
+      }
+      assertThat(first.get().timestamp()).isEqualTo(commits.removeFirst());
+      commits.forEach(ts -> assertThat(watch.next().timestamp()).isEqualTo(ts));
+    }
+  }
+
   private static ClusterConnection connect(EmbeddedCluster cluster) {
     return ClusterConnection.connect(List.of(cluster.pdAddresses()), Duration.ofSeconds(60), 1);
   }
@@ -363,6 +471,48 @@ final class WatchTest {
       assertThat(second.seen.take()).contains("only one subscriber");
     }
     assertThat(first.seen.take()).isEqualTo("complete");
+  }
+
+  private record RecordingCluster(TxnCluster cluster, List<Object> requests) implements TxnCluster {
+    RecordingCluster(TxnCluster cluster) {
+      this(cluster, new CopyOnWriteArrayList<>());
+    }
+
+    @Override
+    public <Q, R> Reply<R> send(Peer to, Rpc<Q, R> rpc, Q request, Duration timeout) {
+      requests.add(request);
+      return cluster.send(to, rpc, request, timeout);
+    }
+
+    @Override
+    public OptionalLong timestamp() {
+      return cluster.timestamp();
+    }
+
+    @Override
+    public OptionalLong safePoint() {
+      return cluster.safePoint();
+    }
+
+    @Override
+    public Optional<Led> region(Key stored) {
+      return cluster.region(stored);
+    }
+
+    @Override
+    public void pause(Duration time) {
+      cluster.pause(time);
+    }
+
+    @Override
+    public void atOnce(List<Runnable> tasks) {
+      cluster.atOnce(tasks);
+    }
+
+    @Override
+    public void later(Runnable task) {
+      cluster.later(task);
+    }
   }
 
   private static final class CountingTransport implements FeedTransport {

@@ -19,12 +19,16 @@ import dev.cairn.mvcc.command.SafePointCheck;
 import dev.cairn.mvcc.read.LockScan;
 import dev.cairn.mvcc.read.MvccReader;
 import dev.cairn.mvcc.read.TxnCursor;
+import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.RecordException;
 import dev.cairn.mvcc.record.StoredKeys;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Restores a Region's keys to their values at an earlier timestamp. It writes new versions, so
 /// reads between that timestamp and the flashback are unaffected.
@@ -34,7 +38,8 @@ import java.util.function.Function;
 /// 2. [#restore]: every key changed since the target ts gets its old value, and the Region leaves
 ///    the flashback state.
 ///
-/// The client must ensure that no transaction is partly committed at the target ts.
+/// A Region refuses to enter while one of its locks may belong to a commit at or before the target
+/// ts, since it would roll that back.
 ///
 /// Both phases can be retried on any leader, because scans skip finished keys. The result is an
 /// error message, empty on success. Thread-safe.
@@ -86,11 +91,45 @@ public record Flashback(ReplicatedKv kv, TxnScheduler scheduler) {
       return;
     }
     checkSafePoint(
-        context,
-        request,
-        Phase.BEFORE_ENTERING,
-        () -> enterAndRollBackLocks(context, request, done),
-        done);
+        context, request, Phase.BEFORE_ENTERING, () -> checkLocks(context, request, done), done);
+  }
+
+  private void checkLocks(
+      RegionContext context, FlashbackRequest request, Consumer<TxnOutcome<String>> done) {
+    kv.read(
+        context.at(MIN_TS),
+        outcome -> {
+          switch (outcome) {
+            case ReadOutcome.Refused(var error) -> done.accept(new TxnOutcome.Refused<>(error));
+            case ReadOutcome.Granted(var view) -> {
+              var refusal = view.region().flashback() == 0 ? lockRefusal(view, request) : null;
+              if (refusal == null) {
+                enterAndRollBackLocks(context, request, done);
+              } else {
+                done.accept(refusal);
+              }
+            }
+          }
+        });
+  }
+
+  private static @Nullable TxnOutcome<String> lockRefusal(
+      RegionView view, FlashbackRequest request) {
+    Predicate<Lock> mayBeCommitted =
+        lock ->
+            (lock.kind() == Lock.Kind.PUT || lock.kind() == Lock.Kind.DELETE)
+                && Timestamps.isBefore(lock.startTs(), request.targetTs())
+                && !Timestamps.isAfter(lock.minCommitTs(), request.targetTs());
+    try {
+      var range = intersection(request.range(), view.region().range());
+      var locks = LockScan.first(view.reads(), range, Map.of(), mayBeCommitted, 1);
+      return locks.isEmpty()
+          ? null
+          : new TxnOutcome.Completed<>(
+              "a transaction that may have committed before the flashback's version still has a lock; read the range first, which resolves it");
+    } catch (CorruptDataException corrupt) {
+      return new TxnOutcome.Refused<>(RegionError.ServerBusy.of(corrupt));
+    }
   }
 
   /// Runs `next` unless GC may have removed the versions to restore. A Region in a flashback
@@ -188,14 +227,24 @@ public record Flashback(ReplicatedKv kv, TxnScheduler scheduler) {
                     : new TxnOutcome.Completed<>("")));
   }
 
+  private static KeyRange intersection(KeyRange range, KeyRange region) {
+    Key start = range.start().compareTo(region.start()) < 0 ? region.start() : range.start();
+    Key end = region.end();
+    if (!range.end().isEmpty() && (end.isEmpty() || range.end().compareTo(end) < 0)) {
+      end = range.end();
+    }
+    return !end.isEmpty() && start.compareTo(end) > 0
+        ? new KeyRange(end, end)
+        : new KeyRange(start, end);
+  }
+
   private static boolean isSuccess(TxnOutcome<String> outcome) {
     return outcome instanceof TxnOutcome.Completed<String>(var invalid) && invalid.isEmpty();
   }
 
   private List<Key> scanLockedKeys(RegionView view, KeyRange range) {
     var inMemory = scheduler.pessimisticLocks().scan(view, range);
-    return List.copyOf(
-        LockScan.first(view.reads(), range, inMemory, _ -> true, BATCH_KEYS_MAX).keySet());
+    return LockScan.firstKeys(view.reads(), range, inMemory, _ -> true, BATCH_KEYS_MAX);
   }
 
   /// Finds keys whose latest change is after the target ts and is not the flashback's own.
@@ -254,7 +303,7 @@ public record Flashback(ReplicatedKv kv, TxnScheduler scheduler) {
     private void processBatch(RegionView view) {
       List<Key> found;
       try {
-        found = scanner.find(view, remainingIn(view.region().range()));
+        found = scanner.find(view, intersection(remaining, view.region().range()));
       } catch (CorruptDataException corrupt) {
         done.accept(new TxnOutcome.Refused<>(RegionError.ServerBusy.of(corrupt)));
         return;
@@ -284,18 +333,6 @@ public record Flashback(ReplicatedKv kv, TxnScheduler scheduler) {
       } else {
         done.accept(outcome);
       }
-    }
-
-    private KeyRange remainingIn(KeyRange region) {
-      Key start =
-          remaining.start().compareTo(region.start()) < 0 ? region.start() : remaining.start();
-      Key end = region.end();
-      if (!remaining.end().isEmpty() && (end.isEmpty() || remaining.end().compareTo(end) < 0)) {
-        end = remaining.end();
-      }
-      return !end.isEmpty() && start.compareTo(end) > 0
-          ? new KeyRange(end, end)
-          : new KeyRange(start, end);
     }
   }
 }

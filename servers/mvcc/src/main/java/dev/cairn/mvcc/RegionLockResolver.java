@@ -11,6 +11,7 @@ import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.mvcc.command.Command;
 import dev.cairn.mvcc.command.PessimisticRollback;
 import dev.cairn.mvcc.command.ResolveLock;
+import dev.cairn.mvcc.command.TxnDecisions;
 import dev.cairn.mvcc.read.LockScan;
 import dev.cairn.mvcc.record.Lock;
 import java.util.List;
@@ -39,11 +40,12 @@ public record RegionLockResolver(ReplicatedKv kv, TxnScheduler scheduler) {
   public void resolve(
       RegionContext context,
       Map<Long, Long> commits,
+      TxnDecisions decisions,
       Consumer<TxnOutcome<ResolveLockResponse>> done) {
     var job =
         new Job<>(
             lock -> commits.containsKey(lock.startTs()),
-            keys -> ResolveLock.ofScanned(keys, commits),
+            keys -> ResolveLock.ofScanned(keys, commits, decisions),
             ResolveLockResponse.getDefaultInstance());
     scanBatch(context, job, Key.EMPTY, done);
   }
@@ -113,7 +115,6 @@ public record RegionLockResolver(ReplicatedKv kv, TxnScheduler scheduler) {
     var start = from.compareTo(regionRange.start()) > 0 ? from : regionRange.start();
     var range = new KeyRange(start, regionRange.end());
     var inMemory = scheduler.pessimisticLocks().scan(view, range);
-    return List.copyOf(
-        LockScan.first(view.reads(), range, inMemory, filter, BATCH_KEYS_MAX).keySet());
+    return LockScan.firstKeys(view.reads(), range, inMemory, filter, BATCH_KEYS_MAX);
   }
 }

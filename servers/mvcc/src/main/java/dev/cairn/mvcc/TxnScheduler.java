@@ -15,6 +15,8 @@ import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.engine.replicated.ReplicatedKv;
+import dev.cairn.engine.replicated.RequestMemory;
+import dev.cairn.engine.replicated.RequestRefusedException;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteListener;
 import dev.cairn.engine.replicated.WriteOutcome;
@@ -40,6 +42,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.LockInfo;
@@ -268,7 +271,7 @@ public final class TxnScheduler {
         }
       }
       try {
-        run(view, view.cachedReads());
+        run(view, RegionView::cachedReads);
       } catch (CacheMissException _) {
         // The command keeps its latches and starts over.
         lockGuard.close();
@@ -281,17 +284,20 @@ public final class TxnScheduler {
     /// The disk pool survives an exception, so the request needs a response.
     private void runFromDisk(RegionView view) {
       try {
-        run(view, view.reads());
+        run(view, RegionView::reads);
       } catch (RuntimeException bug) {
         reject(new RegionError.Undetermined("internal error: " + bug));
         throw bug;
       }
     }
 
-    private void run(RegionView view, Reads reads) {
-      try (var reader = new MvccReader(reads)) {
+    private void run(RegionView view, Function<RegionView, Reads> reads) {
+      var memory = RequestMemory.of(context);
+      try (var reader = new MvccReader(reads.apply(memory.meter(view)))) {
         var memoryState = new RegionMemoryState(view, isMaxTsSynced);
-        var txn = new MvccTxn(reader, concurrencyManager, lockGuard, memoryState);
+        var txn =
+            new MvccTxn(
+                reader, concurrencyManager, lockGuard, memoryState, memory, kv.entryBytesMax());
         R response = runCommand(txn);
         var viewError = view.confirm();
         if (viewError != null) {
@@ -311,6 +317,13 @@ public final class TxnScheduler {
                 String.valueOf(notSynced.getMessage()), BUSY_BACKOFF_MILLIS));
       } catch (CorruptDataException corrupt) {
         reject(RegionError.ServerBusy.of(corrupt));
+      } catch (RequestRefusedException refused) {
+        if (refused.error() instanceof RegionError.AnswerTooLarge(_, long limit)) {
+          var response = command.errorResponse(KeyErrors.responseTooLarge(limit));
+          finish(new TxnOutcome.Completed<>(response), List.of());
+        } else {
+          reject(refused.error());
+        }
       } catch (RecordException unreadable) {
         var viewError = view.confirm();
         if (viewError != null) {
@@ -332,6 +345,7 @@ public final class TxnScheduler {
         return response;
       } catch (CacheMissException
           | CorruptDataException
+          | RequestRefusedException
           | MaxTsNotSyncedException handledByCaller) {
         ended = true;
         throw handledByCaller;
@@ -393,6 +407,7 @@ public final class TxnScheduler {
       if (wokenFor != null && !wokenFor.equals(wait.key())) {
         waiterManager.wakeNext(wokenFor);
       }
+      RequestMemory.of(context).endRun();
       waiterManager.await(wait, this);
       releaseLatches();
     }

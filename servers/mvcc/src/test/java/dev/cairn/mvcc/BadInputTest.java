@@ -7,6 +7,7 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.mvcc.command.TxnDecisions;
 import dev.cairn.mvcc.record.RecordException;
 import dev.cairn.mvcc.record.StoredKeys;
 import java.util.List;
@@ -58,7 +59,11 @@ final class BadInputTest {
   private PendingResponse<ResolveLockResponse> resolveAll() {
     var response = new PendingResponse<ResolveLockResponse>();
     new RegionLockResolver(region.kv, region.transactions)
-        .resolve(SingleRegionStore.CONTEXT, Map.of(10L, 20L), response::complete);
+        .resolve(
+            SingleRegionStore.CONTEXT,
+            Map.of(10L, 20L),
+            new TxnDecisions(TxnDecisions.Trust.VERIFIED),
+            response::complete);
     region.thread.runReady();
     return response;
   }

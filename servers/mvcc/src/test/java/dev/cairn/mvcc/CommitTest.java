@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.mvcc.command.ResolveLock;
+import dev.cairn.mvcc.command.TxnDecisions;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -163,7 +164,11 @@ final class CommitTest {
     }
     var response = new PendingResponse<ResolveLockResponse>();
     new RegionLockResolver(region.kv, region.transactions)
-        .resolve(SingleRegionStore.CONTEXT, Map.of(10L, 20L, 11L, 0L), response::complete);
+        .resolve(
+            SingleRegionStore.CONTEXT,
+            Map.of(10L, 20L, 11L, 0L),
+            new TxnDecisions(TxnDecisions.Trust.VERIFIED),
+            response::complete);
     region.thread.runReady();
     assertThat(response.get().hasError()).isFalse();
     // One third committed, one third rolled back, one third still running.
@@ -176,7 +181,10 @@ final class CommitTest {
   void locksReplacedSinceTheScanAreNotResolved() {
     region.txn(10).prewrites("a", "1");
     var late =
-        ResolveLock.ofScanned(List.of(SingleRegionStore.stored("a")), Map.of(5L, 0L, 6L, 7L));
+        ResolveLock.ofScanned(
+            List.of(SingleRegionStore.stored("a")),
+            Map.of(5L, 0L, 6L, 7L),
+            new TxnDecisions(TxnDecisions.Trust.VERIFIED));
     assertThat(region.send(late).get().hasError()).isFalse();
     assertThat(region.requireLock("a").startTs()).isEqualTo(10);
   }

@@ -60,6 +60,15 @@ final class FlashbackTest {
   }
 
   @Test
+  void aLockThatMayBeCommittedAtTheVersionMustBeResolvedFirst() {
+    var earlier = region.txn(5).prewrites("a", "1");
+    assertThat(prepare(20).get()).contains("still has a lock");
+    earlier.commitsAt(6);
+    flashBack(20, 21);
+    region.readAt(30).finds("a", "1");
+  }
+
+  @Test
   void runningTransactionsAreRolledBack() {
     region.txn(5).prewrites("a", "1").commitsAt(6);
     var late = region.txn(12).prewrites("a", LONG, "b", "2");

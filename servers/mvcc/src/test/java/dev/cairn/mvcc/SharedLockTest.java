@@ -3,6 +3,7 @@ package dev.cairn.mvcc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.cairn.mvcc.command.TxnDecisions;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.RecordException;
 import java.time.Duration;
@@ -169,7 +170,11 @@ final class SharedLockTest {
     }
     var response = new PendingResponse<ResolveLockResponse>();
     new RegionLockResolver(region.kv, region.transactions)
-        .resolve(SingleRegionStore.CONTEXT, Map.of(11L, 20L, 13L, 0L), response::complete);
+        .resolve(
+            SingleRegionStore.CONTEXT,
+            Map.of(11L, 20L, 13L, 0L),
+            new TxnDecisions(TxnDecisions.Trust.VERIFIED),
+            response::complete);
     region.thread.runReady();
     assertThat(response.get().hasError()).isFalse();
     assertThat(holders("a")).containsExactly(10L, 12L);

@@ -13,6 +13,7 @@ import dev.cairn.mvcc.command.Flush;
 import dev.cairn.mvcc.command.PessimisticRollback;
 import dev.cairn.mvcc.command.Prewrite;
 import dev.cairn.mvcc.command.ResolveLock;
+import dev.cairn.mvcc.command.TxnDecisions;
 import dev.cairn.mvcc.command.TxnHeartBeat;
 import dev.cairn.mvcc.read.MvccReader;
 import java.nio.charset.StandardCharsets;
@@ -218,7 +219,11 @@ final class TestTxn {
         BatchRollbackRequest.newBuilder()
             .setStartVersion(startTs)
             .addAllKeys(keys.length == 0 ? written() : all(keys));
-    var response = region.send(new BatchRollback(rollback.build())).get();
+    var response =
+        region
+            .send(
+                new BatchRollback(rollback.build(), new TxnDecisions(TxnDecisions.Trust.VERIFIED)))
+            .get();
     return response.hasError() ? KeyErrorText.of(response.getError()) : "";
   }
 
@@ -237,7 +242,8 @@ final class TestTxn {
                         .setKey(bytes(key))
                         .setStartVersion(startTs)
                         .setCurrentTs(now)
-                        .build()))
+                        .build(),
+                    new TxnDecisions(TxnDecisions.Trust.VERIFIED)))
             .get();
     if (response.hasError()) {
       return KeyErrorText.of(response.getError());
@@ -251,7 +257,9 @@ final class TestTxn {
   CheckTxnStatusResponse status(String key, Consumer<CheckTxnStatusRequest.Builder> how) {
     var check = CheckTxnStatusRequest.newBuilder().setPrimaryKey(bytes(key)).setLockTs(startTs);
     how.accept(check);
-    return region.send(new CheckTxnStatus(check.build())).get();
+    return region
+        .send(new CheckTxnStatus(check.build(), new TxnDecisions(TxnDecisions.Trust.VERIFIED)))
+        .get();
   }
 
   CheckSecondaryLocksResponse secondaries(String... keys) {
@@ -275,7 +283,8 @@ final class TestTxn {
                         .setStartVersion(startTs)
                         .setCommitVersion(commitTs)
                         .addAllKeys(all(keys))
-                        .build()))
+                        .build(),
+                    new TxnDecisions(TxnDecisions.Trust.VERIFIED)))
             .get();
     return response.hasError() ? KeyErrorText.of(response.getError()) : "";
   }

@@ -3,7 +3,10 @@ package dev.cairn.pd;
 import dev.cairn.base.env.Disk;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.net.channel.HostPort;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Checks a member's URLs as its start would, without opening anything.
@@ -37,6 +40,19 @@ public final class PdConfigCheck {
         .filter(url -> !url.isWildcard())
         .map(ClientUrl::socketHost)
         .toList();
+  }
+
+  /// The addresses on which the member listens, by their settings.
+  public static Map<String, HostPort> listenAddresses(PdConfig config) {
+    var addresses = new TreeMap<String, HostPort>();
+    Map.of("client-urls", config.clientUrl(), "peer-urls", config.peers().url())
+        .forEach((setting, text) -> {
+          if (!text.isEmpty()) {
+            var url = ClientUrl.parse("--" + setting, text);
+            addresses.put(setting, new HostPort(url.socketHost(), url.port()));
+          }
+        });
+    return addresses;
   }
 
   static CairnException nothingToForce(PdConfig config) {

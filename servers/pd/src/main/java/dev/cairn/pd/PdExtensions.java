@@ -26,7 +26,7 @@ final class PdExtensions {
     providers.add(_ -> new HistoryExtension());
     providers.add(_ -> new FenceExtension());
     providers.add(QuotaExtension::new);
-    providers.add(_ -> new DefinitionsExtension());
+    providers.add(member -> new DefinitionsExtension(member.revocations()));
     providers.add(_ -> new FunctionExtension());
     providers.add(_ -> new TimeExtension());
     ServiceLoader.load(PdExtension.Provider.class, PdExtensions.class.getClassLoader())

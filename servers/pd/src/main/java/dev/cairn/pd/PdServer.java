@@ -305,6 +305,7 @@ public final class PdServer implements AutoCloseable {
         membership,
         leader,
         tls,
+        local.revocations(),
         metrics,
         currentTerm,
         config.health(),

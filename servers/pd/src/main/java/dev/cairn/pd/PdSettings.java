@@ -153,7 +153,8 @@ public record PdSettings(
   /// @param keyPath PEM file with the certificate's private key, in PKCS #8.
   /// @param certAllowedCn Common names of the client certificates that are accepted. Empty accepts
   ///   any trusted certificate. Requires `cacert-path`.
-  /// @param redactInfoLog Whether to hide user keys in the log and in the dashboard.
+  /// @param redactInfoLog Whether to hide user keys in the log and in the dashboard. On by default
+  ///   with encryption at rest.
   /// @param rolesPath File that assigns roles to certificate names. Empty lets every accepted
   ///   client do everything.
   /// @param auditLogPath File to which administrative actions are appended. Empty means no such

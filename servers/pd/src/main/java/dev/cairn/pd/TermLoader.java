@@ -16,6 +16,7 @@ import dev.cairn.pd.extension.LeaderCore;
 import dev.cairn.pd.metadata.format.ClusterNode;
 import dev.cairn.pd.metadata.format.FormatCoordinator;
 import dev.cairn.pd.metadata.format.StoredFormatLevels;
+import dev.cairn.pd.metadata.kv.DefinitionQuota;
 import dev.cairn.pd.metadata.kv.FencedMetaStore;
 import dev.cairn.pd.metadata.kv.IdAllocator;
 import dev.cairn.pd.metadata.kv.MetaStore;
@@ -24,6 +25,7 @@ import dev.cairn.pd.metadata.membership.MembershipService;
 import dev.cairn.pd.metadata.raft.LeaderTerm;
 import dev.cairn.pd.metadata.recovery.RecoveryHold;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
+import dev.cairn.pd.service.etcd.EtcdQuota;
 import dev.cairn.pd.service.etcd.EtcdStore;
 import dev.cairn.pd.service.gc.ClientGcWorker;
 import dev.cairn.pd.service.gc.GcHorizon;
@@ -51,6 +53,7 @@ record TermLoader(
   private static final Logger log = LoggerFactory.getLogger(PdLeaderServices.class);
   private static final Duration HOT_REGIONS_INTERVAL = Duration.ofSeconds(30);
   private static final Duration HOLD_REMINDER = Duration.ofMinutes(10);
+  private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
   /// Returns when the leader serves. After a failure, the term has what must be closed.
   RecoveryHold start(MembershipService members) {
@@ -88,8 +91,9 @@ record TermLoader(
   private LeaderCore openCore(
       FencedMetaStore meta, TsoAllocator oracle, IdAllocator ids, MembershipService members) {
     var env = dependencies.env();
-    var driver = term.publish(PlacementDriver.class, openDriver(meta, oracle.clock(), ids));
-    var keyspaces = new KeyspaceManager(meta, env.clock());
+    var definitions = new DefinitionQuota(meta, HEAP_BYTES);
+    var driver = term.publish(PlacementDriver.class, openDriver(definitions, oracle.clock(), ids));
+    var keyspaces = new KeyspaceManager(definitions, env.clock());
     var etcd = openEtcd(meta);
     var gc =
         new GcStateManager(
@@ -120,7 +124,9 @@ record TermLoader(
     var loop = env.loops().open("pd-etcd", onFailure);
     term.onStop(loop::close);
     var header = EtcdServices.header(dependencies.membership(), leaderTerm.term());
-    var parts = new EtcdStore.Dependencies(env.clock(), env.random(), loop, header, meta::hasLease);
+    var parts =
+        new EtcdStore.Dependencies(
+            env.clock(), env.random(), loop, header, meta::hasLease, EtcdQuota.spaceOf(HEAP_BYTES));
     var etcd = new EtcdStore(meta, parts, onFailure::accept);
     term.onStop(etcd::close);
     return etcd;

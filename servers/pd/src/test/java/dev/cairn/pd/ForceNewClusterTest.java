@@ -124,6 +124,19 @@ final class ForceNewClusterTest {
   }
 
   @Test
+  void everyTokenIsDisabledBecauseItsRevocationMayBeLost() {
+    var plain = members.config("a", Urls.free(), "", "");
+    members.start(plain);
+    advance("/cairn-tokens/abc", "a");
+    members.stop("a");
+    members.start(forcing(plain));
+    advance("new", "a");
+    assertThat(keys("a"))
+        .contains("/cairn-disabled-tokens/abc")
+        .doesNotContain("/cairn-tokens/abc");
+  }
+
+  @Test
   void theFlagAppliesOnceUntilAStartWithoutIt() {
     var plain = members.config("a", Urls.free(), "", "");
     assertThatThrownBy(() -> members.start(forcing(plain))).hasMessageContaining("has no data");

@@ -22,6 +22,7 @@ import dev.cairn.server.grpc.TikvService;
 import dev.cairn.server.grpc.access.RequestAuthorizer;
 import dev.cairn.server.grpc.access.RequestPolicy;
 import dev.cairn.server.grpc.access.StorePermissions;
+import dev.cairn.server.handler.MeteredHandler;
 import dev.cairn.server.handler.Rpc;
 import dev.cairn.server.handler.RpcTable;
 import dev.cairn.server.pd.RequestCounts;
@@ -151,12 +152,7 @@ final class GrpcComponent implements AutoCloseable {
     var clock = context.env().clock();
     var requests = dependencies.requests();
     var paths = requests.extensions().paths();
-    var responses =
-        new MemoryQuota(
-            "responses that clients have not read",
-            context.memory().answers(),
-            clock,
-            context.shedLoad());
+    var memory = paths.reads().memory();
     return new TikvService(
         dependencies.handles().clusterId(),
         requests.rpcs(),
@@ -164,13 +160,14 @@ final class GrpcComponent implements AutoCloseable {
         metrics,
         new TikvService.LoadTracking(
             paths.reads().quota()::loadPercent,
-            new ResponseMemoryQuota(responses),
+            new ResponseMemoryQuota(memory.responses()),
             requests.feedback(),
             dependencies.inFlight(),
             clock,
             paths.limiter(),
             paths.observer(),
-            requests.admission()),
+            requests.admission(),
+            new MeteredHandler.Dependencies(context.gate(), memory, GrpcServer::currentEventLoop)),
         context.onRequestFailure());
   }
 

@@ -7,6 +7,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.net.access.BlockFile;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.StoreLookup;
 import dev.cairn.net.recovery.RecoveryClient;
@@ -96,7 +97,9 @@ final class RecoveryComponent implements AutoCloseable {
   private static Surveyor surveyor(
       ServerContext context, DataDir dataDir, StorageComponent storage) {
     boolean hasKeyspaces = context.config().storage().rawFormat() == RawFormat.V2;
-    return new Surveyor(storage.engine(), storage.raftLog(), hasKeyspaces, dataDir.markedLevel());
+    var blocks = BlockFile.in(context.env().disk(), context.config().storage().dataDir()).read();
+    return new Surveyor(
+        storage.engine(), storage.raftLog(), hasKeyspaces, dataDir.markedLevel(), blocks);
   }
 
   private StoreSurvey survey() {

@@ -9,6 +9,7 @@ import dev.cairn.mvcc.history.BreakRecorder;
 import dev.cairn.mvcc.history.BreakRecordingKv;
 import dev.cairn.mvcc.record.PairClassifier;
 import dev.cairn.net.placement.BreakClient;
+import dev.cairn.server.admission.MemoryAdmission;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.admission.StoreAdmission;
 import dev.cairn.server.config.ComponentConfigs;
@@ -120,7 +121,8 @@ final class RequestComponent {
     var clock = context.clusterClock();
     var load = new QueueLoad(clock, size.maxThreadCount());
     return new RequestPaths(
-        new ReadExecutor(kv, dependencies.diskPool(), readPool, load, dependencies.quota(), clock),
+        new ReadExecutor(
+            kv, dependencies.diskPool(), readPool, load, openMemory(context, dependencies), clock),
         (range, done) ->
             kv.destroyRange(
                 range,
@@ -128,6 +130,20 @@ final class RequestComponent {
                 (error, open) -> {
                   var _ = open.end(0).thenRun(() -> done.accept(error));
                 }));
+  }
+
+  private static MemoryAdmission openMemory(ServerContext context, Dependencies dependencies) {
+    var responses =
+        new MemoryQuota(
+            "responses that clients have not read",
+            context.memory().answers(),
+            context.env().clock(),
+            context.shedLoad());
+    return new MemoryAdmission(
+        dependencies.quota(),
+        responses,
+        context.memory().messageMax(),
+        dependencies.txn().transactions()::runAfter);
   }
 
   private static StoreAdmission openAdmission(ServerContext context, Dependencies dependencies) {

@@ -7,6 +7,7 @@ import dev.cairn.engine.encryption.DataEncryption;
 import dev.cairn.engine.encryption.EncryptionSettings;
 import dev.cairn.engine.raftlog.segment.SegmentRaftLog;
 import dev.cairn.engine.rocks.RocksEngine;
+import dev.cairn.net.access.BlockFile;
 import dev.cairn.net.recovery.StoreSurvey;
 import dev.cairn.server.config.ComponentConfigs;
 import dev.cairn.server.config.StoreServerConfig;
@@ -46,7 +47,12 @@ public final class StoppedStore {
               RocksEngine.open(files, engineDir, ComponentConfigs.engine(config, memory));
           var log = SegmentRaftLog.open(files, logDir, ComponentConfigs.raftLog(config, memory))) {
         SplitReplay.run(engine, log);
-        return new Surveyor(engine, log, dataDir.hasKeyspaces(), dataDir.markedLevel())
+        return new Surveyor(
+                engine,
+                log,
+                dataDir.hasKeyspaces(),
+                dataDir.markedLevel(),
+                BlockFile.in(disk, path).read())
             .survey("data directory " + path);
       }
     } catch (IOException e) {

@@ -27,7 +27,7 @@ final class StoreExtensions {
         (context, paths) ->
             new BackupExtension(
                 context, paths, () -> settings.get().logBackup().limits(context.memory())),
-        (context, _) -> new FeedExtension(context),
+        FeedExtension::new,
         ImportExtension::new,
         (context, paths) ->
             new FunctionExtension(context, paths, config.readpool().maxThreadCount()),

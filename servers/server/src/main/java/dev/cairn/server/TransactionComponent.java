@@ -19,10 +19,12 @@ import dev.cairn.server.config.ComponentConfigs;
 import dev.cairn.server.extension.Teardown;
 import dev.cairn.server.grpc.DeadlockDetector;
 import dev.cairn.server.grpc.DeadlockDetectorClient;
+import dev.cairn.server.grpc.GrpcRegionLeaders;
 import dev.cairn.server.grpc.StartupGate;
 import dev.cairn.server.index.WriteIndexes;
 import dev.cairn.server.pd.DetectorLeaderResolver;
 import dev.cairn.server.pd.PdAddressBook;
+import dev.cairn.server.txn.TxnDecider;
 import dev.cairn.server.txn.TxnRpcs;
 import dev.cairn.store.region.DataKeys;
 
@@ -74,7 +76,8 @@ final class TransactionComponent implements AutoCloseable {
       opened.push("transaction pool", pool::close);
       var timers = env.loops().open("txn-wait", context.onFatal());
       opened.push("lock wait timers", timers::close);
-      var detectorLeader = new DetectorLeaderResolver(pd, new PdAddressBook(pd, env.clock()));
+      var stores = new PdAddressBook(pd, env.clock());
+      var detectorLeader = new DetectorLeaderResolver(pd, stores);
       var detectorClient =
           new DeadlockDetectorClient(detector, detectorLeader::find, cluster.channels(), timers);
       var transactions =
@@ -92,7 +95,10 @@ final class TransactionComponent implements AutoCloseable {
                   pd::timestamp));
       detectorClient.attach(transactions);
       var maxTsLimit = new MaxTsLimit(env.clock(), pd::timestamp);
-      dependencies = new TxnRpcs.Dependencies(transactions, locks, pool, maxTsLimit, formatGate);
+      var leaders = new GrpcRegionLeaders(pd, stores, cluster.channels());
+      var decider = new TxnDecider(leaders, env.loops(), config.storage().rawFormat());
+      dependencies =
+          new TxnRpcs.Dependencies(transactions, locks, pool, maxTsLimit, formatGate, decider);
       teardown = opened.transfer();
     }
   }

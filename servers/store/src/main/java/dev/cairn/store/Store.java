@@ -38,6 +38,7 @@ import dev.cairn.store.inspect.RegionChecksumCache;
 import dev.cairn.store.lifecycle.PeerLoader;
 import dev.cairn.store.liveness.StoreLiveness;
 import dev.cairn.store.maintenance.EngineMaintenance;
+import dev.cairn.store.maintenance.ReplicatedDestruction;
 import dev.cairn.store.message.ApplyObserver;
 import dev.cairn.store.message.ApplyResult;
 import dev.cairn.store.message.PeerMessage;
@@ -58,6 +59,7 @@ import dev.cairn.store.snapshot.SnapshotBuilder;
 import dev.cairn.store.snapshot.SnapshotInstaller;
 import dev.cairn.store.snapshot.SnapshotManager;
 import dev.cairn.store.split.LoadSplitter;
+import dev.cairn.store.tracking.WriteTrackers;
 import dev.cairn.store.transfer.LeaderEvictor;
 import dev.cairn.store.transfer.PdLossEvictor;
 import dev.cairn.store.write.WriteSubmitter;
@@ -105,6 +107,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   private final DamagedRegions damaged;
   private final EngineMaintenance maintenance;
   private final Ingestion ingestion;
+  private final Loop livenessLoop;
   private final StoreLiveness liveness;
   private final StoreOperations operations;
   private final LeaderEvictor evictor;
@@ -159,7 +162,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     this.absentPeerPool =
         env.loops().pool(name + "-peer-create", 1, ABSENT_PEER_QUEUE_MAX, this::fail);
     this.maintenance = new EngineMaintenance(services, flusher, snapshots::tryRun);
-    var livenessLoop = env.loops().open(name + "-liveness", this::fail);
+    this.livenessLoop = env.loops().open(name + "-liveness", this::fail);
     this.liveness =
         new StoreLiveness(
             services,
@@ -247,7 +250,8 @@ public final class Store implements ReplicatedKv, AutoCloseable {
         this::runPreAdminHook,
         new StoreSafePoints(deps.engine()),
         health,
-        new SemiSync(id, config.semiSync(), health.remotes()));
+        new SemiSync(id, config.semiSync(), health.remotes()),
+        new WriteTrackers(deps.env().clock()));
   }
 
   private StoreTicker createTicker(Dependencies deps, StoreConfig config) {
@@ -394,27 +398,29 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     return services.safePoints();
   }
 
+  public WriteTrackers writeTrackers() {
+    return services.writeTrackers();
+  }
+
   /// The local state, for debugging tools.
   public Inspection inspection() {
     return inspection;
   }
 
-  /// Deletes this store's data in a range, across Regions and bypassing Raft. The keys must never
-  /// be used again. `callback` receives null on a store thread once the deletion is durable, or an
-  /// error on the caller's thread if nothing was done.
+  /// Deletes the data in a range, which must have an end, from every Region that has a replica
+  /// here. `callback` receives null once these replicas have none left. After any error except
+  /// [RegionError.Undetermined], nothing was done.
   public void destroyRange(KeyRange range, Consumer<@Nullable RegionError> callback) {
     var stopped = kv.checkRunning();
     if (stopped != null) {
       callback.accept(stopped);
-    } else if (!maintenance.destroyRange(range, () -> callback.accept(null))) {
-      callback.accept(
-          new RegionError.ServerBusy(
-              "snapshot worker queue is full", PeerServices.BUSY_BACKOFF_MILLIS));
+    } else {
+      new ReplicatedDestruction(services, maintenance, livenessLoop, range, callback).run();
     }
   }
 
-  /// Returns a test of whether [#destroyRange] was running at some time since this call. It removes
-  /// files from open snapshots, one column family after another.
+  /// Returns a test of whether [#destroyRange] has bypassed Raft at some time since this call. That
+  /// removes files from open snapshots, one column family after another.
   public BooleanSupplier trackDestructions() {
     return maintenance.trackDestructions();
   }
@@ -591,6 +597,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   public void close() {
     health.close();
     ticker.close();
+    maintenance.stop();
     followerFlow.pacer().close();
     flow.pacer().close();
     liveness.close();

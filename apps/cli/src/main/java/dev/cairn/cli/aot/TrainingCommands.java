@@ -8,6 +8,8 @@ import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,10 +33,10 @@ public final class TrainingCommands {
 
   private TrainingCommands() {}
 
-  /// Takes the name of the cache and PD's address.
+  /// Takes the name of the cache and PD's address, and runs in the training's directory.
   public static void main(String[] arguments) {
-    Objects.requireNonNull(BY_CACHE.get(arguments[0]))
-        .forEach(command -> run(arguments[1], command));
+    var cluster = new TrainingCluster(arguments[1], Path.of(""));
+    Objects.requireNonNull(BY_CACHE.get(arguments[0])).forEach(command -> run(cluster, command));
     if (arguments[0].equals("cairn")) {
       StoreJvmOptions.main(new String[0]);
     }
@@ -42,11 +44,12 @@ public final class TrainingCommands {
   }
 
   /// Runs a command whose arguments are separated by spaces, and throws if it fails.
-  static void run(String pdAddress, String command) {
+  static void run(TrainingCluster cluster, String command) {
     var output = new StringWriter();
     var console = new Console(new PrintWriter(output), new PrintWriter(output));
-    if (Main.run(console, (command + " --timeout 60 --pd " + pdAddress).split(" ", -1))
-        != Exit.OK) {
+    var arguments = new ArrayList<>(List.of((command + " --timeout 60").split(" ", -1)));
+    arguments.addAll(cluster.arguments());
+    if (Main.run(console, arguments.toArray(String[]::new)) != Exit.OK) {
       throw new CairnException(ErrorCode.REQUEST_FAILED, "'" + command + "' failed: " + output);
     }
   }

@@ -32,7 +32,17 @@ final class TrainingJvms implements AutoCloseable {
   }
 
   /// Starts `java` with `arguments`, which are separated by spaces.
-  synchronized ChildProcess start(String name, String arguments) {
+  ChildProcess start(String name, String arguments) {
+    return start(name, classPath, arguments);
+  }
+
+  /// Like [#start(String, String)], with the libraries that the launcher adds for `cairn cert`.
+  ChildProcess startWithControlLibraries(String name, String arguments) {
+    var jar = Path.of(classPath.split(File.pathSeparator, -1)[0]);
+    return start(name, classPath + File.pathSeparator + jar.resolveSibling("control/*"), arguments);
+  }
+
+  private synchronized ChildProcess start(String name, String jars, String arguments) {
     if (closed) {
       throw new IllegalStateException("the training was stopped");
     }
@@ -41,12 +51,7 @@ final class TrainingJvms implements AutoCloseable {
     command.addAll(PORTABLE);
     command.addAll(
         List.of(
-            "-Xms96m",
-            "-Xmx384m",
-            "-XX:-UsePerfData",
-            "-Djava.io.tmpdir=" + work,
-            "-cp",
-            classPath));
+            "-Xms96m", "-Xmx384m", "-XX:-UsePerfData", "-Djava.io.tmpdir=" + work, "-cp", jars));
     command.addAll(List.of(arguments.split(" ", -1)));
     var jvm =
         new ChildProcess(name, work.resolve(name + ".log")) {

@@ -4,8 +4,6 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.Range;
-import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.client.policy.CircuitBreakerPolicy;
 import dev.cairn.tools.bench.BatchTarget;
 import dev.cairn.tools.bench.BenchmarkTarget;
 import dev.cairn.tools.bench.RawWorkloadSpec;
@@ -47,15 +45,11 @@ final class TrainingLoad {
     return new String(RAW.key(number), StandardCharsets.US_ASCII);
   }
 
-  static void run(String pdAddress) throws InterruptedException {
-    try (var batched = new BatchTarget(connect(pdAddress), CONNECTIONS);
-        var unary = new UnaryTarget(connect(pdAddress), 2);
-        var client =
-            CairnClient.builder(pdAddress)
-                .timeout(TIMEOUT)
-                .ioThreads(1)
-                .circuitBreaker(CircuitBreakerPolicy.DISABLED)
-                .connect()) {
+  static void run(TrainingCluster cluster) throws InterruptedException {
+    var flags = cluster.flags(TIMEOUT);
+    try (var batched = new BatchTarget(flags.connect(1), CONNECTIONS);
+        var unary = new UnaryTarget(flags.connect(1), 2);
+        var client = flags.clientBuilder().connect()) {
       batched.open();
       unary.open();
       for (int round = 0; round < ROUNDS; round++) {
@@ -64,10 +58,6 @@ final class TrainingLoad {
         runRaw(batched, BATCHED_PER_ROUND);
       }
     }
-  }
-
-  private static ClusterConnection connect(String pdAddress) {
-    return ClusterConnection.connect(List.of(pdAddress), TIMEOUT, 1);
   }
 
   private static void runRaw(BenchmarkTarget target, int count) throws InterruptedException {
@@ -116,7 +106,7 @@ final class TrainingLoad {
   }
 
   /// Each caller has its own keys, so that no transaction fails with a conflict.
-  private static void transact(CairnClient client, int caller) {
+  static void transact(CairnClient client, int caller) {
     var random = ThreadLocalRandom.current();
     Supplier<String> prefixes = () -> "t" + random.nextInt(3) + "/" + caller + "/";
     for (int i = 0; i < TRANSACTIONS_PER_ROUND / CALLERS; i++) {
@@ -139,7 +129,7 @@ final class TrainingLoad {
           var _ =
               client
                   .raw()
-                  .scan(Range.of(rawKey(random.nextInt(RAW.keys())), "1"))
+                  .scan(Range.of(rawKey(random.nextInt(RAW.keys())), rawKey(RAW.keys())))
                   .limit(20)
                   .toList();
         }

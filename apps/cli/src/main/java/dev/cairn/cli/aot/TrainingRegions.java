@@ -1,7 +1,6 @@
 package dev.cairn.cli.aot;
 
 import dev.cairn.base.error.CairnException;
-import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.embedded.internal.ReadinessWaiter;
 import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.net.placement.PdClient;
@@ -19,15 +18,16 @@ final class TrainingRegions {
 
   private TrainingRegions() {}
 
-  static void spread(String pdAddress, List<String> splitKeys) {
-    try (var cluster = ClusterConnection.connect(List.of(pdAddress), TIMEOUT, 1);
-        var http = JsonHttpClient.local(TIMEOUT)) {
+  static void spread(TrainingCluster training, List<String> splitKeys) {
+    var flags = training.flags(TIMEOUT);
+    try (var cluster = flags.connect(1);
+        var http = new JsonHttpClient(TIMEOUT, flags.tls())) {
       var goal =
           new ReadinessWaiter.Goal("training cluster", STORES, STORES, /* allRegions= */ true);
       var waiter = new ReadinessWaiter(cluster.pd(), goal, new CompletableFuture<>());
-      var pd = new PdHttpClient(List.of(pdAddress), http);
+      var pd = new PdHttpClient(flags.pd(), http);
       waiter.await(_ -> {});
-      TrainingCommands.run(pdAddress, "ctl split --txn " + String.join(" ", splitKeys));
+      TrainingCommands.run(training, "ctl split --txn " + String.join(" ", splitKeys));
       waiter.awaitCondition(() ->
           pd.regions("/regions").size() > splitKeys.size() ? "" : "the split is not complete");
       var stores = PdClient.await(cluster.pd().stores(false));

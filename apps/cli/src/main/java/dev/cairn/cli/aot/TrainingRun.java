@@ -48,7 +48,12 @@ final class TrainingRun {
 
   /// Writes the caches and the native libraries into `output`.
   void writeCaches(Path output) throws IOException, InterruptedException {
-    Files.writeString(work.resolve("store.toml"), STORE_CONFIG);
+    for (var command : TrainingCluster.CERTIFICATE_COMMANDS) {
+      awaitSuccess(jvms.startWithControlLibraries("cert", MAIN + " " + command));
+    }
+    Files.writeString(
+        work.resolve("store.toml"), STORE_CONFIG + TrainingCluster.securitySettings("ca-path"));
+    Files.writeString(work.resolve("pd.toml"), TrainingCluster.securitySettings("cacert-path"));
     recordCluster();
     for (var name : List.of("store", "pd", "kv", "cairn")) {
       var cache = "-XX:AOTCache=" + name + ".aot";
@@ -66,7 +71,7 @@ final class TrainingRun {
     var playground =
         startServer(
             "pd",
-            "playground --stores 2 --kv.config store.toml --pd-port %s --store-port %s --status-port %s"
+            "playground --stores 2 --tls --pd.config pd.toml --kv.config store.toml --pd-port %s --store-port %s --status-port %s"
                 .formatted(pdPort, FreePorts.nextRange(2), FreePorts.nextRange(2)));
     // A response on the port could come from another cluster that has taken it meanwhile.
     playground.awaitReady(
@@ -78,8 +83,9 @@ final class TrainingRun {
                 .formatted(pdAddress, FreePorts.next(), FreePorts.next()));
     var servers = List.of(store, playground);
     try {
-      TrainingRegions.spread(pdAddress, TrainingLoad.splitKeys());
-      TrainingLoad.run(pdAddress);
+      var cluster = new TrainingCluster(pdAddress, work);
+      TrainingRegions.spread(cluster, TrainingLoad.splitKeys());
+      TrainingLoad.run(cluster);
       for (var cache : TrainingCommands.BY_CACHE.keySet()) {
         var arguments =
             String.join(" ", WITHOUT_PROFILES, TrainingCommands.class.getName(), cache, pdAddress);

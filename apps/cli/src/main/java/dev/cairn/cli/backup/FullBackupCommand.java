@@ -5,7 +5,6 @@ import dev.cairn.backup.full.FullBackupWorker;
 import dev.cairn.base.config.ByteSize;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.cli.ctl.UnencryptedBackupWarning;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.net.http.JsonHttpClient;
@@ -24,7 +23,7 @@ import picocli.CommandLine.ParameterException;
 @Command(
     name = "full",
     description = {
-      "Backs up all transactional data at one timestamp, all raw data, and the keyspaces, resource groups, quotas, placement rules and Region labels.",
+      "Backs up all transactional data at one timestamp, all raw data, and the keyspaces, resource groups, quotas, placement rules, Region labels and revoked keys.",
       "",
       "The location must be empty, except for a log backup. If it holds an unfinished backup, the command resumes it.",
       "If keys are damaged, it names them, saves the rest, and exits with 1.",
@@ -85,7 +84,6 @@ final class FullBackupCommand extends CliCommand {
         job.succeeded();
       }
     }
-    UnencryptedBackupWarning.print(cluster, options.storage(), console());
     var manifest = result.manifest();
     var location = options.storage().redactedUrl();
     if (json) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.cairn.backup.br.BrStorages;
 import dev.cairn.backup.full.BackupCatalog;
+import dev.cairn.backup.history.HistoryFile;
 import dev.cairn.backup.restore.BrCatalog;
 import dev.cairn.backup.restore.BrCatalog.Found;
 import dev.cairn.backup.storage.StorageConfig;
@@ -19,6 +20,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -49,13 +52,16 @@ final class ListBackupsCommand extends CliCommand {
       var backups = report.putArray("backups");
       for (var found : entries) {
         var entry = found.entry();
-        backups.add(json(root.resolve(entry.path()), entry).put("format", found.format()));
+        backups.add(
+            json(root.resolve(entry.path()), entry)
+                .put("format", found.format())
+                .put("history", history(root, found, env)));
       }
       say(PdHttpClient.pretty(report));
     } else if (entries.isEmpty()) {
       say("no full backups in " + root.location());
     } else {
-      print(entries);
+      print(root, entries, env);
     }
     return reportErrors(entries);
   }
@@ -105,16 +111,24 @@ final class ListBackupsCommand extends CliCommand {
     return node.put("path", path(entry)).put("state", state(entry));
   }
 
-  private void print(List<Found> entries) {
+  private void print(StorageConfig root, List<Found> entries, Env env) {
     var table =
         new TextTable(
-            "PATH", "STATE", "TIME", "BACKUP TS", "KEYS", "SIZE", "EARLIEST POINT", "FORMAT");
+            "PATH",
+            "STATE",
+            "TIME",
+            "BACKUP TS",
+            "KEYS",
+            "SIZE",
+            "EARLIEST POINT",
+            "FORMAT",
+            "HISTORY");
     for (var found : entries) {
       var entry = found.entry();
       boolean hasTime = entry.backupTs() != 0;
       var totals = entry.totals();
       if (entry.state() == BackupCatalog.State.UNREADABLE) {
-        table.row(path(entry), state(entry), "-", "-", "-", "-", "-", found.format());
+        table.row(path(entry), state(entry), "-", "-", "-", "-", "-", found.format(), "-");
       } else {
         table.row(
             path(entry),
@@ -124,10 +138,23 @@ final class ListBackupsCommand extends CliCommand {
             totals.transactionalKeys() + totals.rawPairs(),
             BackupReport.size(totals.storedBytes()),
             entry.earliestPoint() == 0 ? "-" : earliestPoint(entry),
-            found.format());
+            found.format(),
+            Objects.requireNonNullElse(history(root, found, env), "-"));
       }
     }
     table.lines().forEach(this::say);
+  }
+
+  /// Tells the backups of a cluster from those of its clones, which have the same cluster id.
+  private static @Nullable String history(StorageConfig root, Found found, Env env) {
+    var entry = found.entry();
+    if (!found.format().equals(BackupReport.CAIRN_FORMAT)
+        || entry.state() == BackupCatalog.State.UNREADABLE) {
+      return null;
+    }
+    try (var backup = Storages.open(root.resolve(entry.path()), env)) {
+      return Long.toUnsignedString(HistoryFile.idOfFull(backup, entry.clusterId()));
+    }
   }
 
   /// Rounded up, so that `restore point` accepts it.

@@ -1,5 +1,7 @@
 package dev.cairn.cli.backup;
 
+import dev.cairn.backup.cluster.ClusterLogFlush;
+import dev.cairn.backup.cluster.FinalLogFlush;
 import dev.cairn.backup.cluster.LogTaskAdmin;
 import dev.cairn.backup.cluster.LogTaskConfirmation;
 import dev.cairn.backup.storage.StorageConfig;
@@ -10,6 +12,8 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.client.internal.ClusterConnection;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import kvproto.cairnpb.ChangeLogTaskRequest.Change;
 import kvproto.cairnpb.LogTaskInfo;
@@ -34,16 +38,17 @@ abstract class LogChangeCommand extends CliCommand {
   public Integer call() {
     try (var connection = cluster.connect(1)) {
       var admin = new LogTaskAdmin(connection.pd());
+      var found = admin.task();
+      var warnings = new ArrayList<>(prepare(connection, found));
       var before = admin.task();
-      prepare(admin, before);
-      var status = admin.change(before.getStartTs(), change);
-      var stores = confirm(connection, before.getStartTs());
+      var status = admin.change(found.getStartTs(), change);
+      warnings.addAll(confirm(connection, found.getStartTs()).warnings());
       var task = change == Change.STOP ? before : status.getTask();
       var result = LogOutput.toJson(task);
       if (change == Change.STOP) {
         result.put("state", "stopped");
       }
-      LogOutput.warn(console(), result, stores.warnings());
+      LogOutput.warn(console(), result, warnings);
       return output.show(
           console(),
           result,
@@ -67,16 +72,29 @@ abstract class LogChangeCommand extends CliCommand {
     return stores;
   }
 
-  /// Runs before the change.
-  void prepare(LogTaskAdmin admin, LogTaskInfo task) {}
+  /// Runs before the change, and returns warnings.
+  abstract List<String> prepare(ClusterConnection connection, LogTaskInfo task);
 
   /// `cairn log pause`.
   @Command(
       name = "pause",
-      description = "Pauses the task. GC is held at its checkpoint, so old versions accumulate.")
+      description =
+          "Flushes and pauses the task. GC is held at its checkpoint, so old versions accumulate.")
   static final class Pause extends LogChangeCommand {
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(10);
+
     Pause() {
       super(Change.PAUSE, "is paused; GC is held until it is resumed or stopped");
+    }
+
+    /// A task whose storage fails must be able to pause, and a resume copies what it lacks.
+    @Override
+    List<String> prepare(ClusterConnection connection, LogTaskInfo task) {
+      return task.getPaused()
+          ? List.of()
+          : ClusterLogFlush.attempt(connection, SystemEnv.create().clock(), FLUSH_TIMEOUT).stream()
+              .map(problem -> "the log lacks the last writes until it is resumed: " + problem)
+              .toList();
     }
   }
 
@@ -94,13 +112,14 @@ abstract class LogChangeCommand extends CliCommand {
     }
 
     @Override
-    void prepare(LogTaskAdmin admin, LogTaskInfo task) {
+    List<String> prepare(ClusterConnection connection, LogTaskInfo task) {
       if (url != null) {
         var storage = new StorageConfig(url, "").toAbsolute();
         // Opening checks the URL, and does not access the storage.
         Storages.open(storage, SystemEnv.create()).close();
-        admin.replaceUrl(task, storage);
+        new LogTaskAdmin(connection.pd()).replaceUrl(task, storage);
       }
+      return List.of();
     }
   }
 
@@ -108,11 +127,21 @@ abstract class LogChangeCommand extends CliCommand {
   @Command(
       name = "stop",
       description =
-          "Ends the task for good and releases GC. Its files stay. Run `cairn log flush` first to"
-              + " include the latest changes.")
+          "Flushes the task, also a paused one, then ends it for good and releases GC. Its files stay.")
   static final class Stop extends LogChangeCommand {
+    @Option(
+        names = "--force",
+        description = "Stop it even if the flush fails. The log then lacks the last writes.")
+    private boolean force;
+
     Stop() {
       super(Change.STOP, "is stopped; its files stay and can be restored up to the checkpoint");
+    }
+
+    @Override
+    List<String> prepare(ClusterConnection connection, LogTaskInfo task) {
+      return new FinalLogFlush(connection, SystemEnv.create().clock())
+          .require(task, force, "cairn log stop --force");
     }
   }
 }

@@ -64,15 +64,11 @@ final class LogFlushCommand extends CliCommand {
   }
 
   private static String describeTimeout(ClusterLogFlush.Result flush, Duration timeout) {
-    var cause =
-        flush.problems().isEmpty()
-            ? "all stores flushed, so an open transaction, a running scan or a Region without a leader holds the checkpoint"
-            : String.join("; ", flush.problems());
     return "the flush timed out after %s with the checkpoint at %s, %s short of its target: %s"
         .formatted(
             DurationText.of(timeout),
             LogOutput.time(flush.checkpoint()),
             LogOutput.duration(LogOutput.millisBetween(flush.checkpoint(), flush.targetTs())),
-            cause);
+            flush.cause());
   }
 }

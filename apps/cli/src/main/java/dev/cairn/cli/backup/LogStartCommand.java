@@ -3,7 +3,6 @@ package dev.cairn.cli.backup;
 import dev.cairn.backup.cluster.LogTaskStarter;
 import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.env.SystemEnv;
-import dev.cairn.cli.ctl.UnencryptedBackupWarning;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.DurationConverter;
@@ -44,7 +43,6 @@ final class LogStartCommand extends CliCommand {
         var connection = cluster.connect(1)) {
       var started =
           new LogTaskStarter(connection, env.clock(), config, storage).start(name, flushInterval);
-      UnencryptedBackupWarning.print(cluster, config, console());
       var task = started.task();
       var result = LogOutput.toJson(task);
       LogOutput.warn(console(), result, started.warnings());

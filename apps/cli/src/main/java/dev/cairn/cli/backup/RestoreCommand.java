@@ -2,12 +2,16 @@ package dev.cairn.cli.backup;
 
 import dev.cairn.backup.cluster.LogIndexReader;
 import dev.cairn.backup.cluster.RestoreJob;
+import dev.cairn.backup.cluster.RestoreTask;
+import dev.cairn.backup.cluster.SelfRestore;
+import dev.cairn.backup.restore.BackedUpRevocations;
 import dev.cairn.backup.restore.BackupSource;
 import dev.cairn.backup.restore.BrSource;
 import dev.cairn.backup.restore.LogBackupIndex;
 import dev.cairn.backup.restore.RestoreSource;
 import dev.cairn.backup.restore.RestoreWindow;
 import dev.cairn.backup.schedule.RestoreChoice;
+import dev.cairn.backup.schedule.ScheduleRevocations;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.Storages;
@@ -20,6 +24,7 @@ import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.CommandGroup;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.cli.terminal.TimeArgument;
+import dev.cairn.net.revocation.RevokedKeys;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.util.OptionalLong;
@@ -76,7 +81,7 @@ public final class RestoreCommand extends CommandGroup {
 
     @Option(
         names = "--allow-incomplete",
-        description = "Restore although the backup lacks keys that were damaged in its cluster.")
+        description = "Restore although the backup lacks damaged keys, or its definitions.")
     private boolean allowIncomplete;
 
     @Mixin private final RestoreFlags flags = new RestoreFlags();
@@ -96,18 +101,18 @@ public final class RestoreCommand extends CommandGroup {
       }
       try (var storage = flags.open(url, env)) {
         var source = RestoreSource.full(storage);
-        var lack = source.manifest().incompleteness();
-        if (lack.isPresent() && !allowIncomplete) {
+        var lack = source.possibleLoss();
+        if (lack != null && !allowIncomplete) {
           throw new CairnException(
               ErrorCode.REQUEST_FAILED,
-              lack.get() + "; choose another backup, or add --allow-incomplete");
+              lack + "; choose another backup, or add --allow-incomplete");
         }
         return restore(env, source);
       }
     }
 
     private int restore(Env env, BackupSource source) {
-      return flags.restore(console(), env, url, ZoneId.systemDefault(), _ -> source);
+      return flags.restore(console(), env, url, ZoneId.systemDefault(), "", () -> source);
     }
   }
 
@@ -119,6 +124,8 @@ public final class RestoreCommand extends CommandGroup {
         "Give either the --storage of a backup schedule, or --full and --log."
       })
   static final class Point extends CliCommand {
+    private static final String LATEST = "latest";
+
     @Option(
         names = "--storage",
         paramLabel = "URL",
@@ -130,7 +137,8 @@ public final class RestoreCommand extends CommandGroup {
     @Option(
         names = "--cluster-id",
         paramLabel = "ID",
-        description = "The cluster to restore, if --storage holds the backups of several.")
+        description =
+            "The cluster or history to restore, if --storage holds the backups of several.")
     private long clusterId;
 
     @Option(
@@ -169,6 +177,9 @@ public final class RestoreCommand extends CommandGroup {
 
     @Mixin private final RestoreFlags flags = new RestoreFlags();
 
+    private @Nullable RestoreTask unfinished;
+    private RevokedKeys revokedLater = RevokedKeys.NONE;
+
     @Override
     public Integer call() {
       require(
@@ -176,7 +187,9 @@ public final class RestoreCommand extends CommandGroup {
           "give either --storage, or --full and --log");
       require(clusterId == 0 || !scheduleUrl.isEmpty(), "--cluster-id needs --storage");
       var env = SystemEnv.create();
-      var given = to.equals("latest") ? null : time();
+      var parsed = to.equals(LATEST) ? null : TimeArgument.parse(to, ZoneId.systemDefault());
+      unfinished = flags.unfinished();
+      var given = parsed == null ? null : firstMeaning(parsed);
       if (scheduleUrl.isEmpty()) {
         return restore(
             env, flags.config(fullUrl), flags.config(logUrl), given, LogIndexReader::read);
@@ -195,22 +208,21 @@ public final class RestoreCommand extends CommandGroup {
               env,
               choice.full().url(),
               ZoneId.systemDefault(),
-              _ -> checked(RestoreSource.full(full)));
+              LATEST,
+              () -> checked(RestoreSource.full(full)));
         }
       }
       note("Using the full backup " + choice.full() + " and the log " + log.config());
       return restore(env, choice.full(), log.config(), given, _ -> log.index());
     }
 
-    /// A rerun with a relative time keeps the time of the first run.
-    private TimeArgument time() {
-      var time = TimeArgument.parse(to, ZoneId.systemDefault());
-      var unfinished = TimeArgument.isRelative(to) ? flags.unfinished() : null;
-      if (unfinished == null) {
+    /// A rerun with the same relative time keeps the time of the first run.
+    private TimeArgument firstMeaning(TimeArgument time) {
+      if (unfinished == null || !unfinished.givenTime().equals(to)) {
         return time;
       }
       note(
-          "warning: continuing the unfinished restore with its own time instead of --to; to start anew, run 'cairn restore abort'");
+          "Continuing the unfinished restore, for which --to " + to + " counts from its first run");
       return new TimeArgument(unfinished.restoredTs(), time.zone());
     }
 
@@ -218,7 +230,6 @@ public final class RestoreCommand extends CommandGroup {
     private RestoreChoice choose(Env env, @Nullable TimeArgument given) {
       var storage = flags.config(scheduleUrl);
       Storages.requireDirectoryExists(storage, env);
-      var unfinished = flags.unfinished();
       var request =
           new RestoreChoice.Request(
               storage,
@@ -226,7 +237,16 @@ public final class RestoreCommand extends CommandGroup {
               given == null ? OptionalLong.empty() : OptionalLong.of(given.tso()),
               unfinished == null ? 0 : unfinished.backupTs(),
               logUrl.isEmpty() ? null : flags.config(logUrl));
-      return RestoreChoice.of(request, config -> Storages.open(config, env), LogIndexReader::read);
+      Function<StorageConfig, ExternalStorage> opener = config -> Storages.open(config, env);
+      if (clusterId == 0) {
+        var own = flags.withTarget(pd -> SelfRestore.choose(pd, request, opener));
+        if (own.isPresent()) {
+          return own.get();
+        }
+      }
+      var choice = RestoreChoice.of(request, opener, LogIndexReader::read);
+      revokedLater = ScheduleRevocations.newest(request, opener);
+      return choice;
     }
 
     private int restore(
@@ -238,14 +258,14 @@ public final class RestoreCommand extends CommandGroup {
       var zone = given == null ? ZoneId.systemDefault() : given.zone();
       try (var full = Storages.open(fullConfig, env);
           var log = Storages.open(logConfig, env);
-          var scratch =
-              new ScratchEngine(env, console(), tempDir, !logConfig.keyFile().isEmpty())) {
+          var scratch = new ScratchEngine(env, console(), tempDir, logConfig.isEncrypted())) {
         return flags.restore(
             console(),
             env,
             fullConfig.url(),
             zone,
-            job -> {
+            given == null || TimeArgument.isRelative(to) ? to : "",
+            () -> {
               var index = indexReader.apply(log);
               var time = given;
               if (time == null) {
@@ -254,11 +274,13 @@ public final class RestoreCommand extends CommandGroup {
                 if (window.endsBeforeBackup(alone.timestamp())) {
                   note(
                       "warning: restoring the full backup alone, because the log does not reach it");
-                  return checked(alone);
+                  return checked(alone.withRevoked(BackedUpRevocations.ofLog(log)));
                 }
-                time = new TimeArgument(latest(job, window), zone);
+                time = new TimeArgument(latest(index, window), zone);
               }
-              var point = new RestoreSource.Point(time.tso(), given == null, flags.filter());
+              var point =
+                  new RestoreSource.Point(
+                      time.tso(), given == null || isUnfinishedLatest(time.tso()), flags.filter());
               note("Reading the log up to " + time.describe());
               return checked(
                   RestoreSource.point(
@@ -269,7 +291,7 @@ public final class RestoreCommand extends CommandGroup {
 
     private RestoreSource checked(RestoreSource source) {
       checkLoss(source.possibleLoss());
-      return source;
+      return source.withRevoked(revokedLater);
     }
 
     private void checkLoss(@Nullable String loss) {
@@ -279,12 +301,20 @@ public final class RestoreCommand extends CommandGroup {
       }
     }
 
-    /// A rerun keeps the time of the first run, although the checkpoint may have advanced since.
-    private static long latest(RestoreJob job, RestoreWindow window) {
-      var unfinished = job.unfinished();
-      return unfinished != null && unfinished.restoredTs() != unfinished.backupTs()
-          ? unfinished.restoredTs()
-          : window.latest();
+    /// A rerun keeps the time of the first run while that is still the latest state. The checkpoint
+    /// also advances without any change.
+    private long latest(LogBackupIndex index, RestoreWindow window) {
+      long end = window.latest();
+      long first = unfinished == null ? end : unfinished.restoredTs();
+      return isUnfinishedLatest(first) && !index.mayHaveChangesAfter(first) ? first : end;
+    }
+
+    /// Whether the unfinished restore is of the state that was the latest at `ts`.
+    private boolean isUnfinishedLatest(long ts) {
+      return unfinished != null
+          && unfinished.givenTime().equals(LATEST)
+          && unfinished.restoredTs() == ts
+          && unfinished.backupTs() != ts;
     }
   }
 

@@ -15,12 +15,14 @@ import dev.cairn.base.bytes.Printable;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.cli.ctl.RestoredRevocations;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.raw.KeyText;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.cli.terminal.TimeArgument;
 import dev.cairn.net.http.JsonHttpClient;
+import dev.cairn.net.placement.PdClient;
 import dev.cairn.tools.io.PdHttpClient;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -28,6 +30,7 @@ import java.util.HexFormat;
 import java.util.Locale;
 import java.util.OptionalInt;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -91,6 +94,13 @@ final class RestoreFlags {
     }
   }
 
+  /// Connects to the target for one use.
+  <T> T withTarget(Function<PdClient, T> use) {
+    try (var connection = cluster.connect(1)) {
+      return use.apply(connection.pd());
+    }
+  }
+
   /// Selects the keys to restore.
   KeyFilter filter() {
     return PrefixFilter.of(parse(onlyPrefix, "--only-prefix"));
@@ -118,12 +128,15 @@ final class RestoreFlags {
   }
 
   /// Connects, restores the source that `openSource` returns, and prints the result.
+  ///
+  /// @param givenTime see [RestoreTask#givenTime]
   int restore(
       Console console,
       Env env,
       String url,
       ZoneId zone,
-      Function<RestoreJob, BackupSource> openSource) {
+      String givenTime,
+      Supplier<BackupSource> openSource) {
     var options = options();
     long startNanos = env.clock().monotonicNanos();
     RestoreJob.Result result;
@@ -135,9 +148,14 @@ final class RestoreFlags {
             new RecordedJob(connection.pd(), "restore", storage.config(url).location(), progress)) {
       var admin = new HttpPdAdmin(new PdHttpClient(cluster.pd(), http));
       var job = new RestoreJob(connection, admin, env, options, recorded);
-      var source = openSource.apply(job);
+      var source = openSource.get();
       warnIfMeantAsFilter(console, source, options);
-      result = job.run(source);
+      var revocations =
+          new RestoredRevocations(
+              source.definitions().revokedKeys(), cluster.pd(), cluster.tls(), http);
+      revocations.requireUnused();
+      result = job.run(source, givenTime);
+      revocations.confirm().forEach(warning -> console.note("warning: " + warning));
       recorded.succeeded();
     }
     result.warnings().forEach(warning -> console.note("warning: " + warning));

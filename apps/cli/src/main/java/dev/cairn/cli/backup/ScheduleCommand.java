@@ -1,11 +1,11 @@
 package dev.cairn.cli.backup;
 
 import dev.cairn.backup.cluster.BackupScheduleClient;
+import dev.cairn.backup.cluster.BackupScheduleClient.LogEnd;
 import dev.cairn.backup.schedule.BackupSchedule;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.cli.ctl.UnencryptedBackupWarning;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.CommandGroup;
@@ -111,7 +111,6 @@ final class ScheduleCommand extends CommandGroup {
         if (change.deletesBackups()) {
           note(change.text());
         }
-        UnencryptedBackupWarning.print(cluster, schedule.storage(), console());
         if (before.owner() == BackupSchedule.Owner.TOPOLOGY) {
           note(
               "warning: this replaces the schedule of a topology file or Kubernetes resource, which may set its own again");
@@ -190,11 +189,19 @@ final class ScheduleCommand extends CommandGroup {
     @Option(names = "--keep-log", description = "Leave the log backup running.")
     private boolean keepLog;
 
+    @Option(
+        names = "--force",
+        description = "Stop the log backup even if the flush fails. It then lacks the last writes.")
+    private boolean force;
+
     @Override
     public Integer call() {
+      require(!keepLog || !force, "--force has no effect with --keep-log");
+      var stop = force ? LogEnd.FORCE_STOP : LogEnd.FLUSH_AND_STOP;
       try (var connection = cluster.connect(1)) {
         say(
-            client(connection).remove(null, keepLog)
+            client(connection)
+                    .remove(null, keepLog ? LogEnd.KEEP : stop, lack -> note("warning: " + lack))
                 ? "the backup schedule is removed; its backups stay in the storage"
                 : "the cluster has no backup schedule");
       }

@@ -2,6 +2,7 @@ package dev.cairn.cli.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.base.Strings;
 import dev.cairn.backup.cluster.BackupScheduleClient;
 import dev.cairn.base.config.DurationText;
 import dev.cairn.base.env.SystemEnv;
@@ -19,10 +20,12 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /// Prints the status of the backup schedule, as PD's leader judges it.
 record ScheduleReport(ClusterFlags cluster, Console console, LogOutput output) {
+  private static final int LABEL_WIDTH = 14;
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   /// How long a wait goes on while PD does not answer, or no store takes the run.
@@ -117,6 +120,13 @@ record ScheduleReport(ClusterFlags cluster, Console console, LogOutput output) {
     rows.put("full backups", String.valueOf(status.backups()));
     rows.put(
         "recoverable", window == null ? "none" : "from " + window.from() + " to " + window.to());
+    if (window != null && !window.rawGaps().isEmpty()) {
+      rows.put(
+          "raw gaps",
+          window.rawGaps().stream()
+              .map(gap -> "from " + gap.from() + " to " + gap.to())
+              .collect(Collectors.joining("\n" + " ".repeat(LABEL_WIDTH))));
+    }
     rows.put("log backup", logBackup(status.log()));
     if (run != null) {
       rows.put("running", run.phase() + ", on store " + run.storeId() + " since " + run.since());
@@ -127,7 +137,7 @@ record ScheduleReport(ClusterFlags cluster, Console console, LogOutput output) {
         "last failure",
         failure == null ? "none" : "at " + failure.time() + ": " + failure.message());
     return rows.entrySet().stream()
-        .map(row -> "%-14s%s".formatted(row.getKey() + ":", row.getValue()))
+        .map(row -> Strings.padEnd(row.getKey() + ":", LABEL_WIDTH, ' ') + row.getValue())
         .toList();
   }
 

@@ -5,8 +5,10 @@ import dev.cairn.backup.cluster.ClusterLogFlush;
 import dev.cairn.backup.cluster.LogIndexReader;
 import dev.cairn.backup.cluster.LogTaskAdmin;
 import dev.cairn.backup.cluster.ProgressListener;
+import dev.cairn.backup.history.OwnHistory;
 import dev.cairn.backup.restore.FilteredSource;
 import dev.cairn.backup.restore.KeyFilter;
+import dev.cairn.backup.restore.LaterPuts;
 import dev.cairn.backup.restore.RestoreSource;
 import dev.cairn.backup.schedule.RestoreChoice;
 import dev.cairn.backup.storage.StorageConfig;
@@ -19,7 +21,6 @@ import dev.cairn.cli.terminal.Console;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.net.placement.PdClient;
 import dev.cairn.tools.undo.RangeState;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,8 +34,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Reads states of a range from the backups of the cluster's schedule. They can be used until it is
-/// closed.
+/// Reads states of a range from the backups of the cluster's schedule, into temporary files. They
+/// can be used until it is closed.
 final class UndoBackups implements AutoCloseable {
   private static final Duration FLUSH_TIMEOUT = Duration.ofMinutes(1);
 
@@ -56,23 +57,18 @@ final class UndoBackups implements AutoCloseable {
             "The storage of the backup schedule, if this machine reaches it under another URL or needs credentials.")
     private @Nullable String url;
 
-    @Option(
-        names = "--cluster-id",
-        paramLabel = "ID",
-        description = "The history of backups to read, if the command lists several.")
-    private long clusterId;
-
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
     @Option(
         names = "--temp-dir",
         paramLabel = "DIR",
         description =
-            "Where to keep the range's keys from the backups. Default: the system's temporary directory.")
+            "Where to keep the range's earlier values. Default: the system's temporary directory.")
     private Path tempDir = Path.of(System.getProperty("java.io.tmpdir"));
 
     @Option(
         names = "--allow-incomplete",
-        description = "Go on although the backups may lack data, as in a gap of raw data.")
+        description =
+            "Go on although the backups or the stores may lack data, as in a gap of raw data.")
     private boolean allowIncomplete;
   }
 
@@ -108,9 +104,21 @@ final class UndoBackups implements AutoCloseable {
     }
   }
 
-  /// Throws [CairnException] with the recoverable window if `timestamp` is outside it.
-  RangeState read(Keys keys, long timestamp, ProgressListener progress) {
-    return read(keys, timestamp, progress, this::acceptIfAllowed);
+  /// The wanted state. Throws [CairnException] with the recoverable window if `timestamp` is
+  /// outside it.
+  ///
+  /// @param putsUntilTs keys that were put after `timestamp` and up to this time have the last of
+  ///   those values
+  RangeState read(Keys keys, long timestamp, long putsUntilTs, ProgressListener progress) {
+    return read(
+        keys,
+        timestamp,
+        putsUntilTs,
+        progress,
+        loss -> {
+          acceptIfAllowed(loss, "choose another time, or add --allow-incomplete");
+          acceptedLoss = loss;
+        });
   }
 
   /// The same for the start of the undo. Its state may lack only what the wanted one does, or
@@ -118,6 +126,7 @@ final class UndoBackups implements AutoCloseable {
   RangeState readStart(Keys keys, long timestamp, ProgressListener progress) {
     return read(
         keys,
+        timestamp,
         timestamp,
         progress,
         loss -> {
@@ -127,38 +136,69 @@ final class UndoBackups implements AutoCloseable {
         });
   }
 
-  private void acceptIfAllowed(String loss) {
+  /// Throws [CairnException] with `advice` unless the flags accept a possible loss.
+  void acceptIfAllowed(String loss, String advice) {
     if (!flags.allowIncomplete) {
-      throw failure(loss + "; choose another time, or add --allow-incomplete");
+      throw failure(loss + "; " + advice);
     }
-    acceptedLoss = loss;
+  }
+
+  /// The same for a reason why the values that were put after the wanted time are not all known.
+  void onPutsMissing(String reason) {
+    var loss =
+        "keys that were written and deleted after --at may stay missing or get an older value: "
+            + reason;
+    acceptIfAllowed(loss, "add --allow-incomplete to bring back the others");
+    console.note("warning: " + loss);
+  }
+
+  /// A state without keys, for values from another source. Its files are encrypted, since the
+  /// cluster's may be.
+  ScratchRange newState(Keys keys) {
+    return newState(keys, RawFormat.V1, true);
+  }
+
+  private ScratchRange newState(Keys keys, RawFormat format, boolean isEncrypted) {
+    states.add(new ScratchEngine(env, console, flags.tempDir, isEncrypted));
+    return new ScratchRange(states.getLast().engine(), keys.codec, format, keys.nowSeconds);
   }
 
   private RangeState read(
-      Keys keys, long timestamp, ProgressListener progress, Consumer<String> onLoss) {
+      Keys keys,
+      long timestamp,
+      long putsUntilTs,
+      ProgressListener progress,
+      Consumer<String> onLoss) {
     var storage = storage();
     Storages.requireDirectoryExists(storage, env);
-    long clusterId =
-        flags.clusterId != 0 ? flags.clusterId : PdClient.await(cluster.pd().clusterId());
+    var history = new OwnHistory(cluster.pd());
     var request =
-        new RestoreChoice.Request(storage, clusterId, OptionalLong.of(timestamp), 0, null);
+        new RestoreChoice.Request(storage, history.catalog(), OptionalLong.of(timestamp), 0, null);
     var choice =
-        RestoreChoice.of(request, config -> Storages.open(config, env), LogIndexReader::read);
+        RestoreChoice.ofOwnHistory(
+            request, config -> Storages.open(config, env), LogIndexReader::read);
     choice.warnings().forEach(warning -> console.note("warning: " + warning));
     var chosenLog = Objects.requireNonNull(choice.log(), "a given time is restored with a log");
-    boolean isEncrypted = !storage.keyFile().isEmpty();
+    boolean isEncrypted = storage.isEncrypted();
     try (var full = Storages.open(choice.full(), env);
         var log = Storages.open(chosenLog.config(), env);
         var changes = new ScratchEngine(env, console, flags.tempDir, isEncrypted)) {
+      history.requireOwn(log);
       var point = new RestoreSource.Point(timestamp, false, keys.filter);
       var source =
           RestoreSource.point(
               full, log, chosenLog.index(), point, changes.engine(), LogIndexReader::fetchAll);
       check(source, keys, onLoss);
-      states.add(new ScratchEngine(env, console, flags.tempDir, isEncrypted));
       var format = keys.filter.hasRawKeys() ? source.rawFormat() : RawFormat.V1;
-      var state = new BackedUpRange(states.getLast().engine(), keys.codec, format, keys.nowSeconds);
+      var state = newState(keys, format, isEncrypted);
       state.load(new FilteredSource(source, keys.filter), progress);
+      if (putsUntilTs > timestamp) {
+        try (var puts = new ScratchEngine(env, console, flags.tempDir, isEncrypted)) {
+          new LaterPuts(source.manifest(), chosenLog.index(), keys.filter, timestamp, putsUntilTs)
+              .read(log, puts.engine(), LogIndexReader::fetchAll, state::store)
+              .ifPresent(this::onPutsMissing);
+        }
+      }
       return state;
     }
   }

@@ -2,7 +2,6 @@ package dev.cairn.cli.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Printable;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
@@ -12,6 +11,7 @@ import dev.cairn.cli.raw.DataFlags;
 import dev.cairn.cli.raw.KeyText;
 import dev.cairn.cli.raw.RangeFlags;
 import dev.cairn.cli.terminal.CliCommand;
+import dev.cairn.cli.terminal.CommandHint;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.cli.terminal.TimeArgument;
 import dev.cairn.client.CairnClient;
@@ -68,7 +68,8 @@ public final class UndoCommand extends CliCommand {
 
   @Option(
       names = "--missing-only",
-      description = "Only bring back missing keys. Change and delete none.")
+      description =
+          "Only bring back the keys that were deleted since --at, each with its last value. Change and delete none.")
   private boolean missingOnly;
 
   @Option(names = "--dry-run", description = "Show the numbers of keys, and write nothing.")
@@ -93,7 +94,7 @@ public final class UndoCommand extends CliCommand {
         var backups = new UndoBackups(env, console(), cluster, backupFlags);
         var run =
             new UndoRun(
-                new UndoRun.Target(client, cluster, data.keyspace(client), range, raw),
+                new UndoRun.Target(client, cluster, data.keyspace(client), range, raw, missingOnly),
                 backups,
                 env.clock(),
                 this::note)) {
@@ -124,19 +125,28 @@ public final class UndoCommand extends CliCommand {
     var unfinished = run.journal().task();
     if (unfinished == null) {
       execute(client, run, newTask(client, run, time, request), false);
-    } else if (unfinished.request().equals(request)) {
+    } else if (unfinished.request().equals(request) && hasSameTime(unfinished, time)) {
       say(
           "Continuing the unfinished undo of this range with its earlier times; the numbers are for the rest");
       execute(client, run, unfinished, true);
     } else {
       throw failure(
-          "an undo of this range is unfinished; continue it with %s, or %s"
-              .formatted(Printable.of(unfinished.request().getBytes(UTF_8)), ABORT_ADVICE),
+          "an undo of this range is unfinished; continue it with %s, or %s. It returns to %s"
+              .formatted(
+                  Printable.of(unfinished.request().getBytes(UTF_8)),
+                  ABORT_ADVICE,
+                  LogOutput.time(unfinished.wantedTs())),
           null);
     }
   }
 
-  private static Task newTask(CairnClient client, UndoRun run, String time, String request) {
+  /// A local time means another instant in another zone.
+  private static boolean hasSameTime(Task task, String time) {
+    return TimeArgument.isRelative(time)
+        || TimeArgument.parse(time, ZoneId.systemDefault()).tso() == task.wantedTs();
+  }
+
+  private Task newTask(CairnClient client, UndoRun run, String time, String request) {
     long nowTs = client.txn().timestamp();
     long wantedTs = TimeArgument.parse(time, ZoneId.systemDefault(), () -> nowTs).tso();
     if (Timestamps.physicalMillis(wantedTs) == 0) {
@@ -148,12 +158,12 @@ public final class UndoCommand extends CliCommand {
               .formatted(LogOutput.time(wantedTs), LogOutput.time(nowTs)),
           null);
     }
-    return new Task(wantedTs, run.newStartTs(), ByteString.EMPTY, request);
+    return run.newTask(wantedTs, request, dryRun);
   }
 
   private void execute(CairnClient client, UndoRun run, Task task, boolean isResumed) {
     boolean isUnfinished = isResumed;
-    say("Started at " + LogOutput.time(task.startTs()));
+    say("Started at " + LogOutput.time(task.startTs()) + ", for the " + describeKeys(client));
     try (var progress = new ProgressBar(console())) {
       var inputs = run.open(task, progress);
       progress.endPhase();
@@ -163,6 +173,12 @@ public final class UndoCommand extends CliCommand {
       say(
           "Keys to restore: %s, to change: %s, to delete: %s"
               .formatted(number(plan.restored()), number(plan.changed()), number(plan.deleted())));
+      if (plan.total() == 0 && !isResumed) {
+        note(
+            "There is nothing to undo among the %s; check %s--raw and --at"
+                .formatted(
+                    describeKeys(client), data.keyspace(client) == null ? "" : "--keyspace, "));
+      }
       if (dryRun || (plan.total() == 0 && !isResumed)) {
         return;
       }
@@ -191,9 +207,15 @@ public final class UndoCommand extends CliCommand {
           : e;
     } finally {
       if (isUnfinished) {
-        run.keepGcHeld();
+        run.keepForNextRun();
       }
     }
+  }
+
+  private String describeKeys(CairnClient client) {
+    var keyspace = data.keyspace(client);
+    return (raw ? "raw" : "transactional")
+        + (keyspace == null ? " keys" : " keys of the keyspace " + keyspace);
   }
 
   private void confirm() {
@@ -213,11 +235,9 @@ public final class UndoCommand extends CliCommand {
     if (result.kept() > 0) {
       say("Keys kept because they were written after the start: " + number(result.kept()));
     }
-    say("To reverse this, undo the same range with --at " + task.startTs());
-    if (result.refused() > 0) {
-      throw failure(
-          "keys that could not be undone, as listed above: " + number(result.refused()), null);
-    }
+    say(
+        "To reverse this, and every later write in the range: cairn undo %s --at %s"
+            .formatted(CommandHint.targetOptions(spec()), task.startTs()));
   }
 
   private static String number(long count) {

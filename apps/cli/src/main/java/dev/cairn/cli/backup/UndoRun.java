@@ -10,6 +10,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.Range;
+import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.tools.io.ErrorLine;
@@ -19,16 +20,20 @@ import dev.cairn.tools.undo.MvccHistory;
 import dev.cairn.tools.undo.RangeState;
 import dev.cairn.tools.undo.RawDifferenceWriter;
 import dev.cairn.tools.undo.UndoJournal;
+import dev.cairn.tools.undo.WriteTracking;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Chooses where one run of `cairn undo` reads its two states, and holds back GC for them.
+/// Chooses where one run of `cairn undo` reads its two states, and keeps what it needs to see later
+/// writes: a hold on GC, or the stores' trackers.
 ///
 /// | keys | the wanted state | the state at the start |
 /// |---|---|---|
 /// | transactional | MVCC history if it is complete, else the backups | MVCC history |
 /// | raw | the backups | the backups, after a flush of the log |
+///
+/// For missing keys only, the wanted state has the last value that each key had before the start.
 final class UndoRun implements AutoCloseable {
   /// Also how long an interrupted undo of transactional keys is sure to be resumable.
   private static final Duration GC_HOLD = Duration.ofMinutes(30);
@@ -40,6 +45,8 @@ final class UndoRun implements AutoCloseable {
   private final UndoJournal journal;
   private final Consumer<String> warnings;
   private @Nullable ServiceSafePoint hold;
+  private @Nullable WriteTracking tracking;
+  private boolean hasWarnedOfUntracked;
 
   /// The keys to undo.
   ///
@@ -49,7 +56,8 @@ final class UndoRun implements AutoCloseable {
       ClusterConnection cluster,
       @Nullable String keyspace,
       Range range,
-      boolean isRaw) {}
+      boolean isRaw,
+      boolean isMissingOnly) {}
 
   /// What an undo reads and how it writes.
   ///
@@ -87,19 +95,31 @@ final class UndoRun implements AutoCloseable {
     return journal;
   }
 
-  /// The start of a new undo. Its state has every write that was acknowledged before the call.
-  long newStartTs() {
-    return target.isRaw ? backups.flush() : target.client.txn().timestamp();
+  /// A new undo. Its state at the start has every write that was acknowledged before the call.
+  UndoJournal.Task newTask(long wantedTs, String request, boolean isDryRun) {
+    long nowTs = target.client.txn().timestamp();
+    if (target.isRaw && !isDryRun) {
+      tracking = tracking(nowTs);
+      tracking.start();
+    }
+    long startTs = target.isRaw ? backups.flush() : nowTs;
+    return new UndoJournal.Task(wantedTs, startTs, nowTs, ByteString.EMPTY, request);
+  }
+
+  private WriteTracking tracking(long id) {
+    return new WriteTracking(target.cluster, id, keys.filter().range());
   }
 
   Inputs open(UndoJournal.Task task, ProgressListener progress) {
+    long putsUntilTs = target.isMissingOnly ? task.startTs() : task.wantedTs();
     if (target.isRaw) {
-      var wanted = backups.read(keys, task.wantedTs(), progress);
+      tracking = tracking(task.tracker());
+      var wanted = backups.read(keys, task.wantedTs(), putsUntilTs, progress);
       return new Inputs(
           backups.readStart(keys, task.startTs(), progress),
           wanted,
           "the backups",
-          new RawDifferenceWriter(target.client, keys.nowSeconds(), warnings));
+          new RawDifferenceWriter(tracking, keys.codec(), this::onUntracked));
     }
     var obstacle = history.obstacle(task.wantedTs());
     long oldestTs = obstacle.isEmpty() ? task.wantedTs() : task.startTs();
@@ -108,16 +128,42 @@ final class UndoRun implements AutoCloseable {
     return new Inputs(
         history.at(task.startTs()),
         obstacle.isEmpty()
-            ? history.at(task.wantedTs())
-            : readBackups(task.wantedTs(), obstacle.get(), progress),
+            ? readHistory(task.wantedTs(), putsUntilTs)
+            : readBackups(task.wantedTs(), putsUntilTs, obstacle.get(), progress),
         obstacle.isEmpty() ? "the stores' history" : "the backups",
         history.writer(task.startTs(), oldestTs));
   }
 
-  private RangeState readBackups(long timestamp, String obstacle, ProgressListener progress) {
+  private void onUntracked() {
+    var loss =
+        "the stores do not know all raw keys that were written since the start of the undo, because they have restarted, are down, or have dropped that record";
+    backups.acceptIfAllowed(
+        loss,
+        "with --allow-incomplete, it overwrites every key that has its value from the start, even if it was written again");
+    if (!hasWarnedOfUntracked) {
+      hasWarnedOfUntracked = true;
+      warnings.accept("warning: " + loss);
+    }
+  }
+
+  private RangeState readHistory(long timestamp, long putsUntilTs) {
+    if (putsUntilTs == timestamp) {
+      return history.at(timestamp);
+    }
+    var puts = backups.newState(keys);
     try {
-      backups.flushUpTo(timestamp);
-      return backups.read(keys, timestamp, progress);
+      history.readPuts(timestamp, putsUntilTs, puts::put);
+    } catch (RejectedException e) {
+      backups.onPutsMissing(ErrorLine.of(e));
+    }
+    return history.at(timestamp).overlaidWith(puts);
+  }
+
+  private RangeState readBackups(
+      long timestamp, long putsUntilTs, String obstacle, ProgressListener progress) {
+    try {
+      backups.flushUpTo(putsUntilTs);
+      return backups.read(keys, timestamp, putsUntilTs, progress);
     } catch (CairnException e) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,
@@ -136,14 +182,17 @@ final class UndoRun implements AutoCloseable {
       task = null;
     }
     boolean existed = journal.clear();
-    if (task != null && !target.isRaw) {
+    if (task != null && target.isRaw) {
+      tracking(task.tracker()).stop();
+    } else if (task != null) {
       ServiceSafePoint.update(target.cluster, target.keyspace, holder(task).id(), 0, Duration.ZERO);
     }
     return existed;
   }
 
-  /// Makes [#close] leave GC held back, for the next run.
-  void keepGcHeld() {
+  /// Makes [#close] leave GC held back or the trackers running, for the next run.
+  void keepForNextRun() {
+    tracking = null;
     if (hold != null) {
       hold.leaveToExpire();
       hold = null;
@@ -158,6 +207,9 @@ final class UndoRun implements AutoCloseable {
   public void close() {
     if (hold != null) {
       hold.close();
+    }
+    if (tracking != null) {
+      tracking.stop();
     }
   }
 }

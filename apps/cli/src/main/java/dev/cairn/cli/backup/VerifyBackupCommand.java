@@ -81,7 +81,7 @@ final class VerifyBackupCommand extends CliCommand {
       problems = verifier.verify(file -> progress.advance(file.dataBytes(), file.dataBytes()));
       hasDefinitions = verifier.hasDefinitions();
     }
-    if (!hasDefinitions) {
+    if (!hasDefinitions && problems.isEmpty()) {
       note(
           "warning: the backup has no definitions.meta. Unless release 0.2 wrote it, that file is lost; a restore creates no resource groups, quotas or rules");
     }

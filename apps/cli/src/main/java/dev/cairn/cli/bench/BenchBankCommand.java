@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
     sortOptions = false,
     description = {
       "Runs concurrent transfers between accounts and checks that the total balance never"
-          + " changes.",
+          + " changes. All keys start with 'bench-bank/', and stay after the run.",
       ""
     },
     footer = {

@@ -38,6 +38,8 @@ import picocli.CommandLine.Option;
       "",
       "The load is a closed loop: each client sends its next request when it has the response.",
       "With --rate it is an open loop. Values are random bytes, which do not compress.",
+      "",
+      "All keys start with '" + RawWorkloadSpec.PREFIX + "', and stay after the run.",
       ""
     },
     footer = {
@@ -134,7 +136,10 @@ public final class BenchRawCommand extends CliCommand {
       description = "Number of distinct keys. Default: 100000.")
   private int keys = 100_000;
 
-  @Option(names = "--key-size", paramLabel = "BYTES", description = "Key size. Default: 16.")
+  @Option(
+      names = "--key-size",
+      paramLabel = "BYTES",
+      description = "Key size, including the prefix. Default: 16.")
   private int keySize = 16;
 
   @Option(names = "--value-size", paramLabel = "BYTES", description = "Value size. Default: 256.")

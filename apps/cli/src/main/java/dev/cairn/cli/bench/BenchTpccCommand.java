@@ -7,6 +7,7 @@ import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.internal.RemoteTxnCluster;
+import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.txn.TxnClient;
 import dev.cairn.client.txn.TxnConfig;
 import dev.cairn.tools.bench.TpccRun;
@@ -99,8 +100,11 @@ public final class BenchTpccCommand extends CliCommand {
     var time = BenchOptions.duration(duration);
     try (var cluster = flags.connectForLoad();
         var transport = new RemoteTxnCluster(cluster)) {
+      // Its keys have no keyspace. A store of API V2 takes them only if they name their cluster.
+      var codec =
+          KeyCodec.TXN.inCluster(cluster.awaitPd(cluster.pd().clusterId(), flags.timeout()));
       var client =
-          RemoteTxnCluster.client(transport, TxnConfig.DEFAULT.withTimeout(flags.timeout()));
+          RemoteTxnCluster.client(transport, codec, TxnConfig.DEFAULT.withTimeout(flags.timeout()));
       if (!noPrepare) {
         prepare(client);
       }

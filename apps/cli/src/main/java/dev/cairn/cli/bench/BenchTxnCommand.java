@@ -49,11 +49,12 @@ import picocli.CommandLine.Parameters;
 public final class BenchTxnCommand extends CliCommand {
   @Mixin private final ClusterFlags flags = new ClusterFlags();
 
+  @SuppressWarnings("FieldCanBeFinal") // picocli sets it
   @Parameters(
       arity = "0..*",
       paramLabel = "KIND",
       description = "Comparisons to run: put, commit, get or scan. Default: all.")
-  private final List<String> kinds = new ArrayList<>();
+  private List<String> kinds = new ArrayList<>();
 
   @Option(
       names = "--callers",

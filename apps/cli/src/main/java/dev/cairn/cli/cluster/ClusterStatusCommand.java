@@ -55,7 +55,6 @@ final class ClusterStatusCommand extends CliCommand {
                 + "'");
       }
       var findings = controller.review(seen);
-      Finding.texts(findings, Finding.Kind.WARNING).forEach(text -> note("warning: " + text));
       var refusals = Finding.texts(findings, Finding.Kind.REFUSAL);
       var step = refusals.isEmpty() ? Planner.next(seen) : new Step.Blocked(refusals.getFirst());
       if (step instanceof Step.Done) {

@@ -55,6 +55,7 @@ final class DestroyCommand extends TopologyCommand {
         return Exit.OK;
       }
       confirm(nameOf(file.settings()));
+      flushLog(controller, seen);
       shutdown.stop(waitTime);
       var kept = servers.stream().flatMap(server -> platform.destroy(server).stream()).toList();
       if (!platform.destroyHostsExcept(skipped) && servers.isEmpty()) {

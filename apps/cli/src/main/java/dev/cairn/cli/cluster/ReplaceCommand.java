@@ -17,12 +17,13 @@ import picocli.CommandLine.Parameters;
         "Like apply, but also starts empty servers in the place of those that have lost their data,"
             + " as after a wiped disk or a reinstalled host. Waits until every Region has its replicas.")
 final class ReplaceCommand extends GoalCommand {
+  @SuppressWarnings("FieldCanBeFinal") // picocli sets it
   @Parameters(
       index = "1..*",
       arity = "1..*",
       paramLabel = "NAME",
       description = "Servers, or hosts for all their servers that have lost their data.")
-  private final List<String> names = new ArrayList<>();
+  private List<String> names = new ArrayList<>();
 
   /// An upgrade that has begun cannot go on without this command.
   @Override

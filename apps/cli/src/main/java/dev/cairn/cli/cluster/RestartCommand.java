@@ -15,11 +15,12 @@ import picocli.CommandLine.Parameters;
     description =
         "Like apply, but also restarts servers, one at a time and while all others are ready.")
 final class RestartCommand extends GoalCommand {
+  @SuppressWarnings("FieldCanBeFinal") // picocli sets it
   @Parameters(
       index = "1..*",
       paramLabel = "NAME",
       description = "Servers or hosts. Default: all servers.")
-  private final List<String> names = new ArrayList<>();
+  private List<String> names = new ArrayList<>();
 
   @Override
   Goal goal(Observation seen, Controller controller) {

@@ -29,6 +29,7 @@ final class StopCommand extends TopologyCommand {
       }
       if (confirmation.obtain(
           this, shutdown.running().stream().map(server -> "stop " + server.name()).toList())) {
+        flushLog(controller, seen);
         shutdown.run(waitTime);
         report("all servers are stopped");
       }

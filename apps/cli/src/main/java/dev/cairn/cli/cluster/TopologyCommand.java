@@ -4,6 +4,8 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.DurationConverter;
+import dev.cairn.cluster.control.Controller;
+import dev.cairn.cluster.plan.Observation;
 import dev.cairn.cluster.ssh.TopologyFile;
 import java.time.Duration;
 import java.util.List;
@@ -56,5 +58,12 @@ abstract class TopologyCommand extends CliCommand {
 
   static CairnException failure(String message) {
     return new CairnException(ErrorCode.REQUEST_FAILED, message);
+  }
+
+  /// Call it before stopping all servers.
+  void flushLog(Controller controller, Observation seen) {
+    if (seen.cluster().isKnown()) {
+      controller.flushLog().ifPresent(warning -> note("warning: " + warning));
+    }
   }
 }

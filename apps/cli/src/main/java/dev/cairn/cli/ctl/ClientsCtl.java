@@ -122,8 +122,10 @@ final class ClientsCtl extends CtlSubcommand {
     return name.asText().isEmpty() ? "(unknown)" : name.asText();
   }
 
+  /// In API V2, such as `[shop] order/1`.
   private static String key(JsonNode row) {
-    return row.at("/key/text").asText();
+    var key = row.at("/key/text").asText() + (row.at("/key/truncated").asBoolean() ? "..." : "");
+    return row.hasNonNull("keyspace") ? "[" + row.path("keyspace").asText() + "] " + key : key;
   }
 
   private static Instant time(JsonNode row) {

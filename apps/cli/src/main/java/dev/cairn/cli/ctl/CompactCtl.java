@@ -60,13 +60,14 @@ final class CompactCtl extends CtlSubcommand {
       description = "Accepted as in tikv-ctl; only kv exists.")
   private String db = "kv";
 
+  @SuppressWarnings("FieldCanBeFinal") // picocli sets it
   @Option(
       names = {"-c", "--cf"},
       paramLabel = "NAME[,...]",
       split = ",",
       hideParamSyntax = true,
       description = "Column families: default, lock, write or raft. Default: all but raft.")
-  private final List<String> families = new ArrayList<>();
+  private List<String> families = new ArrayList<>();
 
   @Option(
       names = {"-f", "--from"},

@@ -5,6 +5,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.CommandGroup;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.net.pdapi.GcResponse;
 import dev.cairn.tools.io.ErrorLine;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
@@ -101,7 +102,10 @@ final class ConfigCtl extends CommandGroup {
   }
 
   /// `cairn ctl config set`.
-  @Command(name = "set", description = "Changes one setting, permanently or for a limited time.")
+  @Command(
+      name = "set",
+      description =
+          "Changes one setting, permanently or for a limited time. Fails for a setting that would have no effect.")
   static final class Set extends PdChangeCommand {
     @SuppressWarnings("FieldCanBeFinal") // picocli sets it
     @Parameters(
@@ -149,10 +153,18 @@ final class ConfigCtl extends CommandGroup {
       Long chosen = selector.equals("all") ? null : storeNames().idOrFail(selector);
       for (var entry : flags().stores(chosen)) {
         try {
+          if (!value.equals("default")) {
+            SettingEffects.checkStoreKey(entry, setting);
+          }
           var response = PdHttpClient.parse(entry.post("/config", body));
+          if (response.has("warning")) {
+            throw new CairnException(
+                ErrorCode.REQUEST_FAILED,
+                entry.describe() + ": " + response.path("warning").asText());
+          }
           boolean needsRestart = !response.path("after_restart").isEmpty();
           var result = needsRestart ? "takes effect after a restart" : "done";
-          say(entry.describe() + ": " + response.path("warning").asText(result));
+          say(entry.describe() + ": " + result);
         } catch (CairnException failure) {
           note("cairn: " + ErrorLine.of(failure));
           exit = Exit.FAILED;
@@ -163,7 +175,11 @@ final class ConfigCtl extends CommandGroup {
 
     @Override
     JsonNode send(PdHttpClient pd) {
-      var path = "/config" + (seconds == null ? "" : "?ttlSecond=" + seconds);
+      boolean endsOverride = seconds != null && seconds == 0;
+      if (setting.substring(setting.indexOf('.') + 1).equals("gc-life-time") && !endsOverride) {
+        SettingEffects.checkGcLifeTime(pd.get("/gc", GcResponse.class)).forEach(this::note);
+      }
+      var path = "/config?strict=true" + (seconds == null ? "" : "&ttlSecond=" + seconds);
       return pd.send("POST", path, NODES.objectNode().put(setting, value));
     }
   }

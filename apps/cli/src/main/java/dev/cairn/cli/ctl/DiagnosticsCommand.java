@@ -2,6 +2,7 @@ package dev.cairn.cli.ctl;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.cairn.base.env.PrivateFiles;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
@@ -13,7 +14,7 @@ import dev.cairn.tools.io.ErrorLine;
 import dev.cairn.tools.io.PdHttpClient;
 import java.io.IOException;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
+import java.nio.channels.Channels;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -62,7 +63,11 @@ public final class DiagnosticsCommand extends CliCommand {
   @Override
   public Integer call() {
     try (var http = new JsonHttpClient(cluster.timeout(), cluster.tls());
-        var zip = new ZipOutputStream(Files.newOutputStream(file, StandardOpenOption.CREATE_NEW))) {
+        var zip =
+            new ZipOutputStream(
+                Channels.newOutputStream(
+                    PrivateFiles.open(
+                        file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)))) {
       var pd = new PdHttpClient(cluster.pd(), http);
       var members = new TreeSet<String>();
       var stores = new TreeSet<String>();

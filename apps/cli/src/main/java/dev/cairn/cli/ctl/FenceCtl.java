@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
       "Lists the write fences, or removes one.",
       "",
       "A write fence makes the stores refuse writes. 'cairn replicate' sets one on a standby, and"
-          + " on the old primary of a cut-over.",
+          + " on the old primary of a cut-over, which then also refuses reads.",
       ""
     },
     subcommands = FenceCtl.Remove.class)

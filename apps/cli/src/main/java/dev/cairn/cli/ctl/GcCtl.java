@@ -98,8 +98,18 @@ final class GcCtl extends CtlSubcommand {
         description = "A keyspace with keyspace-level GC. Default: the cluster scope.")
     private @Nullable String keyspace;
 
+    @Option(
+        names = "--life-time",
+        paramLabel = "DURATION",
+        description = "With pd: first set gc-life-time, for all scopes that PD owns.")
+    private @Nullable String lifeTime;
+
     @Override
     JsonNode send(PdHttpClient pd) {
+      if (lifeTime != null) {
+        require(owner.equals("pd"), "--life-time applies only to the owner pd");
+        var _ = pd.send("POST", "/config", NODES.objectNode().put("gc-life-time", lifeTime));
+      }
       var body = NODES.objectNode().put("owner", owner);
       if (keyspace != null) {
         body.put("keyspace", keyspace);

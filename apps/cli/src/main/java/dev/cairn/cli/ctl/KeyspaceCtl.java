@@ -4,6 +4,7 @@ import static dev.cairn.net.pdapi.KeyspaceResponse.ROUTE;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.net.pdapi.KeyspaceResponse;
+import dev.cairn.net.placement.PdClient;
 import dev.cairn.tools.io.KeyspaceCreator;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
@@ -11,6 +12,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import kvproto.cairnpb.SyncBlocksRequest;
+import kvproto.cairnpb.SyncBlocksResponse;
+import kvproto.keyspacepb.KeyspaceState;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -82,7 +86,8 @@ final class KeyspaceCtl extends CtlSubcommand {
         "Changes the state of a keyspace.",
         "",
         "A keyspace switches between enabled and disabled. A disabled one can become archived,"
-            + " and an archived one tombstone, which is final."
+            + " and an archived one tombstone, which is final. Stores refuse the clients of a keyspace that is not enabled."
+            + " The command exits with 0 once every store has confirmed the state."
       })
   static final class Set extends PdChangeCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Keyspace name.")
@@ -98,7 +103,18 @@ final class KeyspaceCtl extends CtlSubcommand {
     JsonNode send(PdHttpClient pd) {
       var body = NODES.objectNode().put("state", state);
       var path = ROUTE + "/" + MemberCtl.urlEncode(name) + "/state";
-      return describe(pd.send("PUT", path, body, KeyspaceResponse.class));
+      var keyspace = pd.send("PUT", path, body, KeyspaceResponse.class);
+      try (var cluster = flags().cluster().connect(1)) {
+        if (PdClient.await(cluster.pd().isBootstrapped())) {
+          var _ =
+              BlockSync.confirm(
+                  cluster,
+                  SyncBlocksRequest.newBuilder().setKeyspaceId(keyspace.id()),
+                  !keyspace.state().equals(KeyspaceState.ENABLED.name()),
+                  SyncBlocksResponse::getIsKeyspaceRefused);
+        }
+      }
+      return describe(keyspace);
     }
   }
 

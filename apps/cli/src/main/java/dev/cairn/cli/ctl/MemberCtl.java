@@ -140,7 +140,7 @@ final class MemberCtl extends CtlSubcommand {
         index = "1..*",
         paramLabel = "KEY=VALUE",
         description = "All labels of the member. Default: none.")
-    private final Map<String, String> labels = new LinkedHashMap<>();
+    private Map<String, String> labels = new LinkedHashMap<>();
 
     @Override
     JsonNode send(PdHttpClient pd) {

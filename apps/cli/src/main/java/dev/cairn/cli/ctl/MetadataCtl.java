@@ -1,13 +1,17 @@
 package dev.cairn.cli.ctl;
 
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.CommandGroup;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.cli.transfer.ExportFile;
+import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.net.recovery.RecoveryApi;
 import dev.cairn.net.recovery.RecoveryClient;
 import dev.cairn.pd.metadata.recovery.MetadataFile;
+import dev.cairn.tools.io.PdHttpClient;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -43,17 +47,38 @@ final class MetadataCtl extends CommandGroup {
     @Option(names = "--overwrite", description = "Replace the file if it exists.")
     private boolean overwrite;
 
+    @Mixin private final MetadataKeyFlag key = new MetadataKeyFlag();
+
+    @Option(
+        names = "--allow-plaintext",
+        description = "Write the file without a key although PD encrypts its data.")
+    private boolean allowsPlaintext;
+
     @Override
     public Integer call() throws IOException {
+      if (!key.isGiven() && !allowsPlaintext && isEncrypted()) {
+        throw new CairnException(
+            ErrorCode.REQUEST_FAILED,
+            "PD's data is encrypted, but the file would not be; add --key-file, or --allow-plaintext");
+      }
       RecoveryApi.SavedMetadata reply;
       try (var pd = new RecoveryClient(cluster.pd(), cluster.tls(), cluster.timeout())) {
         reply = pd.send("GET", RecoveryApi.METADATA, null, RecoveryApi.SavedMetadata.class);
       }
       byte[] bytes = Base64.getDecoder().decode(reply.file());
       long id = MetadataFile.decode(bytes, "PD's response").cluster();
-      ExportFile.write(file, overwrite, out -> out.write(bytes));
-      note("Saved the metadata of cluster %d to %s (%d bytes).".formatted(id, file, bytes.length));
+      byte[] content = key.encrypt(bytes);
+      ExportFile.write(file, overwrite, out -> out.write(content));
+      note(
+          "Saved the metadata of cluster %d to %s (%d bytes).".formatted(id, file, content.length));
       return Exit.OK;
+    }
+
+    private boolean isEncrypted() {
+      try (var http = new JsonHttpClient(cluster.timeout(), cluster.tls())) {
+        var summary = new PdHttpClient(cluster.pd(), http).get("/encryption?summary");
+        return !summary.path("master_key").asText().isEmpty();
+      }
     }
   }
 }

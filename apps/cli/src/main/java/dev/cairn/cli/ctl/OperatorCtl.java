@@ -79,12 +79,13 @@ final class OperatorCtl extends CommandGroup {
         description = "Operator name, such as transfer-leader.")
     private String name = "";
 
+    @SuppressWarnings("FieldCanBeFinal") // picocli sets it
     @Parameters(
         index = "1..*",
         arity = "1..*",
         paramLabel = "ID",
         description = "The Region ID, then the operator's other IDs. A store may be given by name.")
-    private final List<String> ids = new ArrayList<>();
+    private List<String> ids = new ArrayList<>();
 
     @Override
     JsonNode send(PdHttpClient pd) {

@@ -1,5 +1,6 @@
 package dev.cairn.cli.ctl;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.base.bytes.RegionBounds;
 import dev.cairn.cli.raw.KeyText;
 import dev.cairn.cli.terminal.Exit;
@@ -13,6 +14,8 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -103,31 +106,70 @@ final class RegionCtl extends CtlSubcommand {
   private int show() {
     var path = path();
     if (key != null || id != null) {
-      return show(path, RegionResponse.class, region -> table(List.of(region), false).lines());
+      return show(path, RegionResponse.class, region -> lines(addRow(newTable(), region, false)));
     }
-    var response = filter == null ? http().get(path) : filter.filter(http().get(path));
-    var regions = PdJson.read(path, response, RegionResponse.Listing.class).regions();
-    return show(response, table(regions, filter == null || !filter.isUndecodable()));
+    if (flags().json()) {
+      printJson(path);
+    } else {
+      var table = newTable();
+      forEachListed(
+          path,
+          json -> addRow(table, PdJson.read(path, json, RegionResponse.class), !isUndecodable()));
+      lines(table).forEach(this::say);
+    }
+    return Exit.OK;
   }
 
-  private TextTable table(List<RegionResponse> regions, boolean isListed) {
-    var table =
-        new TextTable(
-            "ID", "START", "END", "EPOCH", "LEADER", "PEERS", "KEYS", "MIB", "STORE-NAMES");
-    for (var region : regions) {
-      var bounds = bounds(region, isListed);
-      table.row(
-          region.id(),
-          bounds.getFirst(),
-          bounds.getLast(),
-          "v%s c%s".formatted(region.epoch().version(), region.epoch().confVer()),
-          region.leader().storeId() == 0 ? "-" : "store " + region.leader().storeId(),
-          peers(region),
-          region.approximateKeys(),
-          region.approximateSize(),
-          storeNames().pairs(region.storeIds()));
-    }
-    return table.dropLastColumnIfEmpty();
+  private boolean isUndecodable() {
+    return filter != null && filter.isUndecodable();
+  }
+
+  private void forEachListed(String path, Consumer<JsonNode> action) {
+    http()
+        .forEachRegion(
+            path,
+            json -> {
+              if (!isUndecodable()
+                  || UndecodableRegions.isOne(PdJson.read(path, json, RegionResponse.class))) {
+                action.accept(json);
+              }
+            });
+  }
+
+  /// Prints nothing if PD refuses the request.
+  private void printJson(String path) {
+    var start = "{\n  \"regions\" : [ ";
+    var count = new AtomicInteger();
+    forEachListed(
+        path,
+        json -> {
+          console().out().print(count.getAndIncrement() == 0 ? start : ", ");
+          console().out().print(PdHttpClient.pretty(json).replace("\n", "\n  "));
+        });
+    say((count.get() == 0 ? start : " ") + "],\n  \"count\" : " + count + "\n}");
+  }
+
+  private static TextTable newTable() {
+    return new TextTable(
+        "ID", "START", "END", "EPOCH", "LEADER", "PEERS", "KEYS", "MIB", "STORE-NAMES");
+  }
+
+  private static List<String> lines(TextTable table) {
+    return table.dropLastColumnIfEmpty().lines();
+  }
+
+  private TextTable addRow(TextTable table, RegionResponse region, boolean isListed) {
+    var bounds = bounds(region, isListed);
+    return table.row(
+        region.id(),
+        bounds.getFirst(),
+        bounds.getLast(),
+        "v%s c%s".formatted(region.epoch().version(), region.epoch().confVer()),
+        region.leader().storeId() == 0 ? "-" : "store " + region.leader().storeId(),
+        peers(region),
+        region.approximateKeys(),
+        region.approximateSize(),
+        storeNames().pairs(region.storeIds()));
   }
 
   private String path() {

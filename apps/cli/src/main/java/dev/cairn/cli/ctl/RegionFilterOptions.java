@@ -1,6 +1,5 @@
 package dev.cairn.cli.ctl;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -55,11 +54,6 @@ final class RegionFilterOptions {
       names = "--undecodable",
       description = "Only Regions with a bound that transactional clients cannot decode.")
   private boolean undecodable;
-
-  /// Filters the Regions that PD returned for [#path].
-  JsonNode filter(JsonNode response) {
-    return undecodable ? UndecodableRegions.filter(response) : response;
-  }
 
   /// The PD API path for this filter. An invalid value is a usage error of `command`.
   String path(CommandLine command, int limit, StoreNames names) {

@@ -119,12 +119,13 @@ final class SchedulerCtl extends CommandGroup {
   /// `cairn ctl scheduler add`.
   @Command(name = "add", description = "Enables a scheduler.")
   static final class Add extends SchedulerChangeCommand {
+    @SuppressWarnings("FieldCanBeFinal") // picocli sets it
     @Parameters(
         index = "1..*",
         arity = "0..*",
         paramLabel = "VALUE",
         description = "Scheduler arguments; see 'cairn ctl scheduler --help'.")
-    private final List<String> values = new ArrayList<>();
+    private List<String> values = new ArrayList<>();
 
     @Override
     JsonNode send(PdHttpClient pd) {

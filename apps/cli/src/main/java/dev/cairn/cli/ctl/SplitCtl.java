@@ -44,11 +44,12 @@ final class SplitCtl extends CtlSubcommand {
   private static final int RETRIES = 8;
   private static final int PARTS_MAX = 1_000_000;
 
+  @SuppressWarnings("FieldCanBeFinal") // picocli sets it
   @Parameters(
       arity = "0..*",
       paramLabel = "KEY",
       description = "Keys to split at. \\xHH stands for any byte.")
-  private final List<String> keys = new ArrayList<>();
+  private List<String> keys = new ArrayList<>();
 
   @Option(names = "--hex", description = "Read keys as hexadecimal.")
   private boolean hex;

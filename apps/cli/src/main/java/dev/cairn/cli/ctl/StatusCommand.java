@@ -22,13 +22,14 @@ import picocli.CommandLine.Command;
 @Command(
     name = "status",
     description = {
-      "Shows the cluster's health, as the dashboard judges it. Exits with 1 unless it is healthy.",
+      "Shows the cluster's health, as the dashboard judges it. Exits with 1 unless it is healthy. A standby is 'fenced' at best.",
       "",
       "It also shows the age of the last scheduled backup, and whether the cluster would survive the loss of any one store, PD member, host or zone. A loss that it would not survive does not change the exit code.",
       ""
     })
 public final class StatusCommand extends CtlSubcommand {
   private static final String EARLIER_RELEASE = "the PD leader runs an earlier release";
+  private static final String WRITE_FENCE = "write fence";
   private static final String ROUTE = "/dashboard/api/overview";
 
   /// The part of the dashboard's overview that is shown. The last three came with release 0.4.
@@ -66,14 +67,19 @@ public final class StatusCommand extends CtlSubcommand {
             .row("stores", healthy(overview.stores))
             .row("Regions", overview.regions.total)
             .row("last backup", lastBackup(overview.backupSchedule));
-    overview.writeFences.forEach(fence -> table.row("write fence", describe(fence)));
+    if (overview.reasons.stream().noneMatch(reason -> reason.severity.equals(WRITE_FENCE))) {
+      // The verdict of releases up to 0.5 ignores fences.
+      overview.writeFences.forEach(fence -> table.row(WRITE_FENCE, describe(fence)));
+    }
     overview.reasons.forEach(reason -> table.row(reason.severity, reason.text));
     show(response, table);
     if (!flags().json()) {
       say("");
       faultTolerance(overview.faultTolerance).forEach(this::say);
     }
-    return overview.verdict.equals("healthy") ? Exit.OK : Exit.FAILED;
+    return overview.verdict.equals("healthy") && overview.writeFences.isEmpty()
+        ? Exit.OK
+        : Exit.FAILED;
   }
 
   private static String lastBackup(@Nullable Schedule schedule) {

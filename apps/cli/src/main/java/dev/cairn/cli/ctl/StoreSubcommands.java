@@ -139,11 +139,12 @@ final class StoreSubcommands {
         "  cairn ctl store label 4 --remove rack"
       })
   static final class Label extends StoreChangeCommand {
+    @SuppressWarnings("FieldCanBeFinal") // picocli sets it
     @Parameters(
         index = "1..*",
         paramLabel = "KEY=VALUE",
         description = "Labels to set on the store.")
-    private final Map<String, String> labels = new LinkedHashMap<>();
+    private Map<String, String> labels = new LinkedHashMap<>();
 
     @Option(names = "--replace", description = "Remove all other labels of the store.")
     private boolean replace;

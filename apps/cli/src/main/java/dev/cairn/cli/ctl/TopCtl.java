@@ -69,6 +69,7 @@ final class TopCtl extends CtlSubcommand {
       lines.add("");
       lines.addAll(requests(before, now).lines());
       say((clearsScreen ? CLEAR : "") + String.join("\n", lines) + "\n");
+      console().checkOutput();
       failures.forEach(failure -> note("cairn: " + failure));
       failures.clear();
       before = now;

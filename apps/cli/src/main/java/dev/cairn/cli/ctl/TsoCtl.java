@@ -7,6 +7,7 @@ import dev.cairn.cli.terminal.TimeFlag;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.tools.io.TextTable;
 import java.time.Instant;
+import java.time.ZoneId;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IModelTransformer;
@@ -50,6 +51,9 @@ final class TsoCtl extends CtlSubcommand {
   @Override
   public Integer call() {
     long timestamp = given == null ? fetchTimestamp() : given.resolve(this::fetchTimestamp);
+    if (given != null && given.text().contains(":")) {
+      note("Read as " + TimeArgument.parse(given.text(), ZoneId.systemDefault()).describe());
+    }
     long millis = Timestamps.physicalMillis(timestamp);
     long logical = Timestamps.logical(timestamp);
     var time = Instant.ofEpochMilli(millis).toString();

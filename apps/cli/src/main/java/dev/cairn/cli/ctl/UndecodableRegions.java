@@ -1,11 +1,8 @@
 package dev.cairn.cli.ctl;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.RegionBounds;
-import dev.cairn.net.pdapi.PdJson;
 import dev.cairn.net.pdapi.RegionResponse;
 import java.util.HexFormat;
 import java.util.List;
@@ -15,16 +12,8 @@ import java.util.TreeSet;
 final class UndecodableRegions {
   private UndecodableRegions() {}
 
-  /// The list with only the Regions that have such a bound, with all fields that PD has sent.
-  static JsonNode filter(JsonNode list) {
-    var found = JsonNodeFactory.instance.arrayNode();
-    var regions = PdJson.read("/regions", list, RegionResponse.Listing.class).regions();
-    for (int i = 0; i < regions.size(); i++) {
-      if (!bounds(regions.get(i)).stream().allMatch(RegionBounds::isDecodable)) {
-        found.add(list.get("regions").get(i));
-      }
-    }
-    return JsonNodeFactory.instance.objectNode().put("count", found.size()).set("regions", found);
+  static boolean isOne(RegionResponse region) {
+    return !bounds(region).stream().allMatch(RegionBounds::isDecodable);
   }
 
   /// The guards of all such bounds, ascending.

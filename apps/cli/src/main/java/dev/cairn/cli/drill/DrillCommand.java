@@ -58,7 +58,7 @@ import picocli.CommandLine.Parameters;
       "Clients read and write keys that start with 'cairn-drill/', which are deleted at the"
           + " end. Like the official clients, they retry a request for up to 20 s before it"
           + " counts as an error. Every acknowledged write must survive, and timestamps must"
-          + " increase.",
+          + " increase. --workload bank and tpcc use the prefixes that 'cairn bench' names.",
       "",
       "Exits with 0 only if no data was lost, no client saw an error, and service resumed"
           + " within the limit. io-hang and slow-disk chart the throughput; for them, service"
@@ -119,7 +119,8 @@ public final class DrillCommand extends CliCommand {
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      description = "Keep the cluster's data and logs here. Default: a temporary directory.")
+      description =
+          "Keep the cluster's data and logs in this new or empty directory. Default: a temporary directory.")
   private @Nullable Path dataDir;
 
   @Option(names = "--json", description = "Print only the result, as JSON.")
@@ -131,6 +132,10 @@ public final class DrillCommand extends CliCommand {
   @Override
   public Integer call() throws InterruptedException {
     var kind = kind();
+    var files = dataDir == null ? null : dataDir.toFile().list();
+    require(
+        files == null || files.length == 0,
+        "--data-dir must be new or empty, because the drill would run its faults on the data in it");
     if (kind.isDiskDrill() && pd.isEmpty()) {
       return runDiskDrill(kind, diskOptions == null ? new DiskDrillOptions() : diskOptions);
     }

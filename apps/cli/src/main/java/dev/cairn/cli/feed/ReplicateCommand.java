@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
     description = {
       "Keeps a standby cluster up to date with a primary.",
       "",
-      "It copies the transactional and raw keys, and then their changes until the cut-over. Without --keyspace it also copies all keyspaces, functions and quotas. A new standby must be empty, and refuses other writers from then on; one that has only raw keys of its own is accepted, and does not refuse them. Run the command again to resume.",
+      "It copies the transactional and raw keys, and then their changes until the cut-over. It also copies revocations, blocks and, without --keyspace, all keyspaces, functions and quotas. A new standby must be empty, and refuses other writers from then on. Run the command again to resume.",
       ""
     },
     footer = {
@@ -42,7 +42,7 @@ public final class ReplicateCommand extends CliCommand {
   @Option(
       names = "--status",
       description =
-          "Print the standby's state and lag. Exit with 1 unless it is consistent, at most a minute behind, and has a replicator.")
+          "Print the standby's state and lag. Exit with 1 unless it is complete, consistent, at most a minute behind, and has a replicator.")
   private boolean status;
 
   @Option(
@@ -79,9 +79,14 @@ public final class ReplicateCommand extends CliCommand {
 
   @Option(
       names = "--replace-raw-keys",
-      description =
-          "Copy raw keys to a standby that was begun without them, even if that deletes its own.")
+      description = "Copy raw keys to a standby that has raw keys of its own, and delete those.")
   private boolean replaceRawKeys;
+
+  @Option(
+      names = "--allow-unfenced",
+      description =
+          "Go on if a cluster cannot be fenced, as without the role admin. Nothing then keeps clients away from it, and such a standby gets only transactional keys.")
+  private boolean allowUnfenced;
 
   @SuppressWarnings("FieldCanBeFinal") // picocli sets it
   @Option(
@@ -107,6 +112,9 @@ public final class ReplicateCommand extends CliCommand {
     require(
         !replaceRawKeys || !(status || verify || cutOver),
         "specify --replace-raw-keys without --status, --verify and --cut-over");
+    require(
+        !allowUnfenced || !(force || reverse),
+        "specify --allow-unfenced without --force and --reverse");
     require(!forceTimestamp || cutOver, "--force-timestamp requires --cut-over");
     require(
         status || force || clusters.hasPrimary(),
@@ -158,7 +166,8 @@ public final class ReplicateCommand extends CliCommand {
 
   private <T> T withPrimary(Site standby, long bufferBytes, Function<Replication, T> work) {
     try (var primary = clusters.openPrimary()) {
-      return work.apply(new Replication(primary, standby, bufferBytes, gcTtl, this::note));
+      return work.apply(
+          new Replication(primary, standby, bufferBytes, gcTtl, allowUnfenced, this::note));
     }
   }
 

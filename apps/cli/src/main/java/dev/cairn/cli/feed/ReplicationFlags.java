@@ -1,7 +1,9 @@
 package dev.cairn.cli.feed;
 
+import dev.cairn.cli.ctl.HttpRevocations;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.raw.RawCommand;
+import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.net.tls.TlsConfig;
 import dev.cairn.tools.replicate.Site;
@@ -16,6 +18,9 @@ import picocli.CommandLine.Option;
 final class ReplicationFlags {
   /// A forced cut-over must not wait long for a primary that is probably down.
   private static final Duration LOST_PRIMARY_TIMEOUT = Duration.ofSeconds(2);
+
+  /// A store that is down must not hold up the copy of revoked keys.
+  private static final Duration REVOCATION_TIMEOUT = Duration.ofSeconds(10);
 
   @Option(
       names = "--from",
@@ -113,6 +118,10 @@ final class ReplicationFlags {
 
   private static Site open(ClusterFlags cluster, @Nullable String name) {
     var http = new JsonHttpClient(cluster.timeout(), cluster.tls());
-    return new Site(cluster.pd(), cluster.connect(1), http, cluster::clientBuilder, name);
+    var limit = Collections.min(List.of(cluster.timeout(), REVOCATION_TIMEOUT));
+    var revocations = new HttpRevocations(cluster.pd(), new JsonHttpClient(limit, cluster.tls()));
+    var connection =
+        ClusterConnection.connectForCopy(cluster.pd(), cluster.timeout(), cluster.tls());
+    return new Site(cluster.pd(), connection, http, revocations, cluster::clientBuilder, name);
   }
 }

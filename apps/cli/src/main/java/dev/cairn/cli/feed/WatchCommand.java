@@ -37,7 +37,7 @@ import picocli.CommandLine.TypeConversionException;
     description = {
       "Prints the changes of transactional or raw keys as JSON Lines.",
       "",
-      "Transactional changes come in commit order. A checkpoint line follows each commit; pass the last one to --from to resume.",
+      "Transactional changes come in commit order. A checkpoint line follows each commit; pass the last one to --from to resume. It has the form TIMESTAMP@SOURCE, which no other cluster or keyspace accepts.",
       "",
       "Raw keys have no history, so --raw cannot resume. An image line replaces all keys of its range.",
       ""
@@ -79,8 +79,7 @@ public final class WatchCommand extends CliCommand {
 
   @Option(
       names = "--with-source",
-      description =
-          "Print checkpoints as TIMESTAMP@SOURCE, which no other cluster or keyspace accepts. Implied by such a --from.")
+      description = "Print checkpoints as TIMESTAMP@SOURCE. This is the default.")
   private boolean withSource;
 
   @Option(
@@ -152,7 +151,7 @@ public final class WatchCommand extends CliCommand {
   }
 
   private void print(Watch watch, long end) {
-    var suffix = withSource || (from != null && from.source != null) ? "@" + watch.source() : "";
+    var suffix = "@" + watch.source();
 
     while (watch.checkpoint().orElse(0) < end) {
       watch

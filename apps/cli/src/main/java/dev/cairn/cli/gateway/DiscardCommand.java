@@ -1,11 +1,12 @@
 package dev.cairn.cli.gateway;
 
-import com.google.common.collect.Iterators;
+import dev.cairn.base.bytes.Batches;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.gateway.storage.DeviceStore;
+import dev.cairn.gateway.storage.KeptStore;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -17,9 +18,6 @@ import picocli.CommandLine.ParentCommand;
 @SuppressWarnings("FieldCanBeFinal") // picocli sets them
 @Command(name = "discard", description = "Deletes kept messages for good.")
 final class DiscardCommand extends CliCommand {
-  /// Each may hold a payload of 1 MiB.
-  private static final int BATCH_MESSAGES = 64;
-
   @ParentCommand private @Nullable GatewayCommand parent;
   @Mixin private KeptSelection selection = new KeptSelection();
 
@@ -36,9 +34,8 @@ final class DiscardCommand extends CliCommand {
     try (var client = cairn.client().connect()) {
       var store = new DeviceStore(client.raw(), cairn.prefix());
       long count = 0;
-      var batches = Iterators.partition(selection.from(store).iterator(), BATCH_MESSAGES);
-      while (batches.hasNext()) {
-        var some = batches.next();
+      var selected = selection.from(store).iterator();
+      for (var some : Batches.of(selected, KeptStore::size)) {
         store.kept().delete(some);
         count += some.stream().filter(kept -> kept.part() == 1).count();
       }

@@ -10,6 +10,7 @@ import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.http.HttpApiConfig;
 import dev.cairn.http.HttpApiServer;
+import dev.cairn.net.access.PlaintextCheck;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.tls.TlsConfig;
 import java.time.Duration;
@@ -27,6 +28,11 @@ import picocli.CommandLine.Option;
         "Serves the HTTP/JSON API. With a certificate of the role proxy it uses TLS and authenticates its callers; otherwise it listens only on loopback.")
 @SuppressWarnings("FieldCanBeFinal") // picocli sets them
 public final class HttpCommand extends CliCommand {
+  private static final PlaintextCheck STATUS_CHECK =
+      new PlaintextCheck(
+          "pass --ca-path, --cert-path and --key-path, or allow this with --set %s=true"
+              .formatted(PlaintextCheck.SETTING));
+
   @Option(
       names = "--addr",
       paramLabel = "HOST:PORT",
@@ -104,6 +110,12 @@ public final class HttpCommand extends CliCommand {
             ? null
             : HostPort.parse(settings.statusAddr(), "--status-addr");
     var tls = settings.security().tls();
+    if (tls.caPath().isEmpty() || tls.certPath().isEmpty()) {
+      HttpApiServer.requireLoopback(listen);
+      if (status != null && !settings.security().allowPlaintext()) {
+        STATUS_CHECK.requireLoopback("status-addr", status);
+      }
+    }
     if (!common.report(console(), settings, tls, List.of(), "", "", List.of())) {
       return Exit.OK;
     }

@@ -32,7 +32,10 @@ public record HttpSettings(
 
   /// `[security]`.
   public record Security(
-      @Default("") String caPath, @Default("") String certPath, @Default("") String keyPath) {
+      @Default("") String caPath,
+      @Default("") String certPath,
+      @Default("") String keyPath,
+      @Default("false") boolean allowPlaintext) {
     TlsConfig tls() {
       return new TlsConfig(caPath, certPath, keyPath, List.of());
     }

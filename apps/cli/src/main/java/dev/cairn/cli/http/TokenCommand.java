@@ -14,6 +14,7 @@ import dev.cairn.net.placement.AccessTokens;
 import dev.cairn.net.tls.KeyHashes;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,7 +28,8 @@ import picocli.CommandLine.Parameters;
     subcommands = {
       TokenCommand.Create.class,
       TokenCommand.ListAll.class,
-      TokenCommand.Revoke.class
+      TokenCommand.Revoke.class,
+      TokenCommand.Enable.class
     })
 @SuppressWarnings("FieldCanBeFinal") // picocli sets them
 public final class TokenCommand extends CommandGroup {
@@ -88,10 +90,18 @@ public final class TokenCommand extends CommandGroup {
   static final class ListAll extends CliCommand {
     @Mixin private final ClusterFlags flags = new ClusterFlags();
 
+    @Option(names = "--disabled", description = "List those that a recovery of PD has disabled.")
+    private boolean disabled;
+
     @Override
     public Integer call() {
       try (var cluster = flags.connect(1)) {
-        TokenTable.lines(new AccessTokens(cluster.pd())).forEach(this::say);
+        var tokens = new AccessTokens(cluster.pd());
+        var inactive = tokens.findDisabled("");
+        TokenTable.lines(tokens, disabled ? inactive : tokens.find("")).forEach(this::say);
+        if (!disabled && !inactive.isEmpty()) {
+          note("Tokens disabled by a recovery of PD: " + inactive.size() + "; see --disabled");
+        }
         return Exit.OK;
       }
     }
@@ -110,7 +120,8 @@ public final class TokenCommand extends CommandGroup {
     public Integer call() throws InterruptedException {
       try (var cluster = flags.connect(1)) {
         var tokens = new AccessTokens(cluster.pd());
-        var found = tokens.find(id);
+        var found =
+            Stream.concat(tokens.find(id).stream(), tokens.findDisabled(id).stream()).toList();
         if (id.length() < AccessToken.SHORT_ID_LENGTH || found.isEmpty()) {
           throw new CairnException(
               ErrorCode.REQUEST_FAILED, "no token has this id; see 'cairn token list'");
@@ -119,6 +130,34 @@ public final class TokenCommand extends CommandGroup {
       }
       Thread.sleep(AccessTokens.CACHE_TIME);
       say("revoked " + id);
+      return Exit.OK;
+    }
+  }
+
+  @Command(
+      name = "enable",
+      description =
+          "Enables a token that a recovery of PD has disabled, and waits 5 s until every HTTP server accepts it.")
+  static final class Enable extends CliCommand {
+    @Mixin private final ClusterFlags flags = new ClusterFlags();
+
+    @Parameters(paramLabel = "ID", description = "As 'cairn token list --disabled' shows it.")
+    private String id = "";
+
+    @Override
+    public Integer call() throws InterruptedException {
+      try (var cluster = flags.connect(1)) {
+        var tokens = new AccessTokens(cluster.pd());
+        var found = tokens.findDisabled(id);
+        if (id.length() < AccessToken.SHORT_ID_LENGTH || found.isEmpty()) {
+          throw new CairnException(
+              ErrorCode.REQUEST_FAILED,
+              "no disabled token has this id; see 'cairn token list --disabled'");
+        }
+        found.forEach(tokens::enable);
+      }
+      Thread.sleep(AccessTokens.CACHE_TIME);
+      say("enabled " + id);
       return Exit.OK;
     }
   }

@@ -15,7 +15,10 @@ public final class TokenTable {
 
   /// The header, and one line for each token.
   public static List<String> lines(AccessTokens tokens) {
-    var all = tokens.find("");
+    return lines(tokens, tokens.find(""));
+  }
+
+  static List<String> lines(AccessTokens tokens, List<AccessToken> all) {
     var creations = tokens.creations();
     var now = tokens.now();
     var table = new TextTable("ID", "NAME", "EXPIRES", "CREATED", "CREATOR", "CREATOR KEY");

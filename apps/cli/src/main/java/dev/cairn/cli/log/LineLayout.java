@@ -3,20 +3,18 @@ package dev.cairn.cli.log;
 import ch.qos.logback.classic.pattern.ThrowableProxyConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.LayoutBase;
-import dev.cairn.base.bytes.Key;
-import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.bytes.Redaction;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /// Formats an event as one line, `[time] [LEVEL] [thread] message key=value …`, followed by its
 /// stack trace if it has one. A value with spaces, quotes or equals signs is quoted.
 ///
-/// If the logger context's property [#REDACTS] is true, user keys are redacted: values that are
-/// keys or ranges, and text marked by [dev.cairn.base.bytes.Printable#marked].
+/// If the logger context's property [#REDACTS] is true, user keys are redacted: those in values
+/// (see [Redaction]), and text marked by [dev.cairn.base.bytes.Printable#marked].
 final class LineLayout extends LayoutBase<ILoggingEvent> {
   static final String REDACTS = "redacts";
 
@@ -45,18 +43,14 @@ final class LineLayout extends LayoutBase<ILoggingEvent> {
     if (pairs != null) {
       for (var pair : pairs) {
         line.append(' ').append(pair.key).append('=');
-        line.append(redacts && isUserData(pair.value) ? "?" : value(String.valueOf(pair.value)));
+        line.append(value(redacts ? Redaction.render(pair.value) : String.valueOf(pair.value)));
       }
     }
     line.append('\n');
     if (event.getThrowableProxy() != null) {
       line.append(trace.convert(event));
     }
-    return redacts ? MARKED.matcher(line).replaceAll("?") : line.toString();
-  }
-
-  private static boolean isUserData(@Nullable Object value) {
-    return value instanceof Key || value instanceof KeyRange;
+    return redacts ? MARKED.matcher(line).replaceAll(Redaction.HIDDEN) : line.toString();
   }
 
   private static String value(String text) {

@@ -21,9 +21,7 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.debug.ProcessLog;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -63,13 +61,10 @@ public final class LogSetup {
     var file = Path.of(config.filename());
     var parsed = level(level);
     var context = context();
-    var parent = file.toAbsolutePath().getParent();
+    var rotation = new NumberedRotation(config, SystemEnv.create().clock());
     try {
-      if (parent != null) {
-        Files.createDirectories(parent);
-      }
       // Logback would not report a file that it cannot open.
-      Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND).close();
+      rotation.prepareFiles();
     } catch (IOException failed) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID, "--log-file " + file + " cannot be created: " + failed, failed);
@@ -82,7 +77,7 @@ public final class LogSetup {
     trigger.setMaxFileSize(new FileSize(config.maxSize() * FileSize.MB_COEFFICIENT));
     trigger.setCheckIncrement(Duration.buildBySeconds(1));
     trigger.start();
-    appender.setRollingPolicy(new NumberedRotation(config, SystemEnv.create().clock()));
+    appender.setRollingPolicy(rotation);
     appender.setTriggeringPolicy(trigger);
     useNonBlocking(context, appender, parsed, config.filename());
   }

@@ -6,6 +6,7 @@ import ch.qos.logback.core.rolling.RolloverFailure;
 import ch.qos.logback.core.rolling.helper.CompressionMode;
 import dev.cairn.base.config.LogFileConfig;
 import dev.cairn.base.env.Clock;
+import dev.cairn.base.env.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,6 +15,14 @@ import java.time.Duration;
 /// Renames the log file to `NAME.1`, `NAME.1` to `NAME.2` and so on, and deletes the files that are
 /// too many or too old. Logback's own policy keeps at most 20 files and ignores their age.
 record NumberedRotation(LogFileConfig config, Clock clock) implements RollingPolicy {
+  /// Creates the log file if it is missing, and makes it and the rotated ones private.
+  void prepareFiles() throws IOException {
+    PrivateFiles.prepare(file(0));
+    for (int index = 1; Files.exists(file(index)); index++) {
+      PrivateFiles.restrict(file(index));
+    }
+  }
+
   @Override
   public void rollover() {
     int count = 0;
@@ -28,6 +37,7 @@ record NumberedRotation(LogFileConfig config, Clock clock) implements RollingPol
           Files.move(file(index), file(index + 1));
         }
       }
+      PrivateFiles.prepare(file(0));
     } catch (IOException e) {
       throw new RolloverFailure("cannot rotate " + config.filename(), e);
     }

@@ -1,6 +1,8 @@
 package dev.cairn.cli.playground;
 
+import dev.cairn.backup.cluster.ClusterLogFlush;
 import dev.cairn.base.config.ConfigDialect;
+import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.log.LogSetup;
@@ -11,6 +13,7 @@ import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.embedded.internal.LocalServers;
 import dev.cairn.embedded.internal.ReadinessWaiter;
+import dev.cairn.net.tls.Tls;
 import dev.cairn.tools.io.ErrorLine;
 import dev.cairn.tools.io.TempDirectory;
 import dev.cairn.tools.tidb.TidbProcess;
@@ -72,6 +75,12 @@ public final class PlaygroundCommand extends CliCommand {
   private String host = "127.0.0.1";
 
   @Option(
+      names = "--allow-plaintext",
+      description =
+          "Allow a --host other than loopback. Anyone who can reach it can use and destroy all data.")
+  private boolean allowPlaintext;
+
+  @Option(
       names = "--pd-port",
       paramLabel = "PORT",
       description = "PD's client port. Default: 2379.")
@@ -116,6 +125,10 @@ public final class PlaygroundCommand extends CliCommand {
           "Run a short AOT training workload, unpack native libraries into DIR, and exit.")
   private @Nullable Path rehearse;
 
+  /// For the AOT training: the configuration files name certificates, and there is no HTTP API.
+  @Option(names = "--tls", hidden = true)
+  private boolean tls;
+
   @Option(names = "--end-with-parent", hidden = true)
   private boolean endWithParent;
 
@@ -141,6 +154,7 @@ public final class PlaygroundCommand extends CliCommand {
             tidb.stop();
             http.stop();
             if (cluster.isDone()) {
+              flushLog(ports.advertised(pdPort).toString());
               cluster.join().stop();
             }
             if (keptDir == null) {
@@ -152,11 +166,17 @@ public final class PlaygroundCommand extends CliCommand {
     try {
       var config =
           PlaygroundConfig.of(
-              dir, stores, ports, new PlaygroundConfig.ConfigFiles(kvConfig, pdConfig), apiVersion);
+              dir,
+              stores,
+              ports,
+              new PlaygroundConfig.ConfigFiles(kvConfig, pdConfig),
+              apiVersion,
+              new PlaygroundConfig.Security(allowPlaintext, tls));
       if (!config.withoutEffect().isEmpty()) {
         note("warning: " + ConfigDialect.warning(config.withoutEffect()));
       }
       LogSetup.toFile(config.log("playground"), "info");
+      LogSetup.adjust("info", config.redactsLog());
       var running =
           separateProcesses
               ? new MultiProcessCluster(config, console())
@@ -165,6 +185,13 @@ public final class PlaygroundCommand extends CliCommand {
       return run(config, running);
     } finally {
       shutdown.run();
+    }
+  }
+
+  private void flushLog(String pd) {
+    try (var connection = ClusterConnection.connect(List.of(pd), Duration.ofSeconds(2), 1)) {
+      ClusterLogFlush.beforeShutdown(connection, SystemEnv.create().clock())
+          .ifPresent(warning -> note("warning: " + warning));
     }
   }
 
@@ -178,7 +205,7 @@ public final class PlaygroundCommand extends CliCommand {
         stores,
         n -> {
           var server = config.stores().get(n).server();
-          note("starting store " + (n + 1) + " on " + server.addr());
+          note("starting store-" + (n + 1) + " on " + server.addr());
           cluster.startStore(n);
         });
     await(config, cluster, waiter -> waiter.await(missing -> note("  waiting: " + missing)));
@@ -188,7 +215,9 @@ public final class PlaygroundCommand extends CliCommand {
     }
     var tidbConfig = tidbOptions.toConfig(config);
     printReady(
-        config, http.start(config), tidbConfig == null ? null : tidb.start(tidbConfig, console()));
+        config,
+        tls ? "none" : http.start(config),
+        tidbConfig == null ? null : tidb.start(tidbConfig, console()));
     BackgroundThreads.lowerPriority();
     var cause = awaitFailure(cluster);
     throw new CairnException(
@@ -208,7 +237,11 @@ public final class PlaygroundCommand extends CliCommand {
     var goal =
         new ReadinessWaiter.Goal("playground", stores, config.replicas(), /* allRegions= */ false);
     try (var connection =
-        ClusterConnection.connect(List.of(config.pdAddress()), Duration.ofSeconds(2), 1)) {
+        ClusterConnection.connect(
+            List.of(config.pdAddress()),
+            Duration.ofSeconds(2),
+            1,
+            Tls.once(config.stores().getFirst().security().tls()))) {
       wait.accept(new ReadinessWaiter(connection.pd(), goal, cluster.failure()));
     }
   }

@@ -6,6 +6,8 @@ import dev.cairn.base.env.SystemMemory;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.server.ConfigSourceBuilder;
+import dev.cairn.cli.server.ListenAddresses;
+import dev.cairn.net.access.PlaintextCheck;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.pd.PdDialect;
 import dev.cairn.pd.PdSettings;
@@ -15,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +34,9 @@ record PlaygroundConfig(
 
   /// The block caches of all stores together get one part in this many of the machine's memory.
   private static final int CACHE_SHARE = 4;
+
+  private static final PlaintextCheck PLAINTEXT_CHECK =
+      new PlaintextCheck("leave out --host, or allow this with --allow-plaintext");
 
   /// The listen ports; each further store takes the next port.
   record Ports(String host, int pd, int store, int status) {
@@ -51,13 +57,28 @@ record PlaygroundConfig(
   /// The configuration files for every store and for PD.
   record ConfigFiles(@Nullable Path kv, @Nullable Path pd) {}
 
+  record Security(boolean allowsPlaintext, boolean hasTls) {
+    /// A flag that is not given leaves the setting to the files.
+    ConfigSourceBuilder flags() {
+      return new ConfigSourceBuilder()
+          .with("--allow-plaintext", PlaintextCheck.SETTING, allowsPlaintext ? true : null);
+    }
+  }
+
   static PlaygroundConfig of(
-      Path dir, int stores, Ports ports, ConfigFiles files, @Nullable Integer apiVersion) {
+      Path dir,
+      int stores,
+      Ports ports,
+      ConfigFiles files,
+      @Nullable Integer apiVersion,
+      Security security) {
+    var scheme = security.hasTls ? "https://" : "http://";
     var pdAddress = ports.advertised(ports.pd).toString();
     var pdFlags =
-        new ConfigSourceBuilder()
-            .with("--pd-port", "client-urls", "http://" + ports.listen(ports.pd))
-            .with("--host", "advertise-client-urls", ports.advertiseSetting("http://", ports.pd))
+        security
+            .flags()
+            .with("--pd-port", "client-urls", scheme + ports.listen(ports.pd))
+            .with("--host", "advertise-client-urls", ports.advertiseSetting(scheme, ports.pd))
             .with("--data-dir", "data-dir", dir.resolve("pd"));
     var withoutEffect = new TreeSet<String>();
     var pd =
@@ -66,7 +87,8 @@ record PlaygroundConfig(
     var configs = new ArrayList<StoreServerConfig>();
     for (int n = 0; n < stores; n++) {
       var flags =
-          new ConfigSourceBuilder()
+          security
+              .flags()
               .with("--store-port", "server.addr", ports.listen(ports.store + n).toString())
               .with("--host", "server.advertise-addr", ports.advertiseSetting("", ports.store + n))
               .with(
@@ -81,19 +103,35 @@ record PlaygroundConfig(
       if (Objects.equals(apiVersion, 2)) {
         flags.with("--api-version", "storage.enable-ttl", true);
       }
-      configs.add(
+      var config =
           TikvDialect.INSTANCE.bind(
               ConfigBinder.bind(StoreServerConfig.DEFAULT, defaults(stores)),
               withoutEffect,
-              sources(files.kv, "--kv.config", flags)));
+              sources(files.kv, "--kv.config", flags));
+      configs.add(named(config, "store-" + (n + 1)));
     }
-    if (!pd.security().certPath().isEmpty() || configs.getFirst().security().tls().isOn()) {
+    if (!security.hasTls
+        && (!pd.security().certPath().isEmpty() || configs.getFirst().security().tls().isOn())) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
           "the playground does not support TLS: remove the certificates from --pd.config and --kv.config, or use 'cairn cluster deploy'");
     }
+    ListenAddresses.check(pd.toConfig(), PLAINTEXT_CHECK);
+    ListenAddresses.check(configs.getFirst(), PLAINTEXT_CHECK);
     return new PlaygroundConfig(
         dir, pdAddress, pd, List.copyOf(configs), List.copyOf(withoutEffect));
+  }
+
+  /// PD assigns the ids, so only a name ties a store in the dashboard to its process and its log.
+  private static StoreServerConfig named(StoreServerConfig store, String name) {
+    var labels = new TreeMap<>(store.server().labels());
+    labels.put("name", name);
+    var pairs = labels.entrySet().stream().map(each -> each.getKey() + "=" + each.getValue());
+    return ConfigBinder.bind(
+        store,
+        new ConfigSourceBuilder()
+            .with("playground", "server.labels", String.join(",", pairs.toList()))
+            .build(null));
   }
 
   /// The stores share one machine and stop together, so none waits to transfer its leaders.
@@ -117,6 +155,11 @@ record PlaygroundConfig(
   /// The number of replicas that the first Region will have.
   int replicas() {
     return Math.min(stores.size(), pd.replication().maxReplicas());
+  }
+
+  /// The servers in one process share a log, so one setting decides for all.
+  boolean redactsLog() {
+    return pd.security().redactInfoLog() || stores.getFirst().security().redactInfoLog();
   }
 
   Path log(String name) {

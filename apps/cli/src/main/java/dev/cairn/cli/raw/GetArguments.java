@@ -34,7 +34,7 @@ public final class GetArguments {
     if (plain) {
       console.write(value);
     } else {
-      console.say(text.format(value));
+      text.say("", value, console);
     }
     return Exit.OK;
   }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Printable;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.cli.terminal.Console;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -13,6 +14,8 @@ import java.util.HexFormat;
 /// and `\\` a backslash, or hexadecimal.
 public record KeyText(boolean hex) {
   private static final HexFormat HEX = HexFormat.of();
+  static final int SLICE_BYTES = 64 << 10;
+  private static final int CONTINUATION_BYTES_MAX = 3;
 
   /// Parses `text`; `argumentName` names the argument in an error.
   public ByteString parse(String text, String argumentName) {
@@ -36,46 +39,30 @@ public record KeyText(boolean hex) {
 
   /// The same, for an array. Visible UTF-8 characters are not escaped.
   public String format(byte[] bytes) {
-    if (hex) {
-      return HEX.formatHex(bytes);
-    }
-    var out = new StringBuilder(bytes.length);
-    int escapeFrom = 0;
-    int offset = 0;
-    while (offset < bytes.length) {
-      int length = visibleMultibyteLength(bytes, offset);
-      if (length == 0) {
-        offset++;
-      } else {
-        out.append(Printable.of(Arrays.copyOfRange(bytes, escapeFrom, offset)));
-        out.append(new String(bytes, offset, length, StandardCharsets.UTF_8));
-        offset += length;
-        escapeFrom = offset;
-      }
-    }
-    return out.append(Printable.of(Arrays.copyOfRange(bytes, escapeFrom, offset))).toString();
+    return hex ? HEX.formatHex(bytes) : Printable.readable(bytes);
   }
 
-  /// The length of the visible non-ASCII character at `offset`, or 0 if there is none.
-  private static int visibleMultibyteLength(byte[] bytes, int offset) {
-    // The number of leading one bits is the length of a UTF-8 sequence.
-    int length = Integer.numberOfLeadingZeros(~bytes[offset] & 0xff) - 24;
-    if (length < 2 || length > 4 || offset + length > bytes.length) {
-      return 0;
+  /// Prints `start` and the formatted bytes as one line. The text of a large value would take many
+  /// times its size, so it is formatted in slices.
+  public void say(String start, byte[] bytes, Console console) {
+    console.out().print(start);
+    int from = 0;
+    while (bytes.length - from > SLICE_BYTES) {
+      int to = characterStart(bytes, from + SLICE_BYTES);
+      console.out().print(format(Arrays.copyOfRange(bytes, from, to)));
+      from = to;
     }
-    int character = new String(bytes, offset, length, StandardCharsets.UTF_8).codePointAt(0);
-    return switch (Character.getType(character)) {
-      case Character.CONTROL,
-          Character.FORMAT,
-          Character.UNASSIGNED,
-          Character.PRIVATE_USE,
-          Character.SPACE_SEPARATOR,
-          Character.LINE_SEPARATOR,
-          Character.PARAGRAPH_SEPARATOR ->
-          0;
-      // An invalid sequence decodes to U+FFFD.
-      default -> character == 0xfffd ? 0 : length;
-    };
+    console.say(format(Arrays.copyOfRange(bytes, from, bytes.length)));
+  }
+
+  /// An offset at or just before this one that is not within a UTF-8 sequence.
+  private static int characterStart(byte[] bytes, int offset) {
+    for (int back = 0; back <= CONTINUATION_BYTES_MAX; back++) {
+      if ((bytes[offset - back] & 0xC0) != 0x80) {
+        return offset - back;
+      }
+    }
+    return offset;
   }
 
   private static byte[] unescape(String text) {

@@ -1,6 +1,10 @@
 package dev.cairn.cli.raw;
 
+import com.google.common.collect.Comparators;
 import dev.cairn.client.Range;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -18,10 +22,7 @@ public final class RangeFlags {
       description = "End key, exclusive. Default: no limit.")
   private String to = "";
 
-  @Option(
-      names = "--prefix",
-      paramLabel = "KEY",
-      description = "Only keys with this prefix; overrides --from and --to.")
+  @Option(names = "--prefix", paramLabel = "KEY", description = "Only keys with this prefix.")
   private @Nullable String prefix;
 
   /// For picocli.
@@ -34,12 +35,21 @@ public final class RangeFlags {
         : !prefix.isEmpty() && from.isEmpty() && to.isEmpty();
   }
 
-  /// The selected range.
+  /// The keys that all given flags select.
   public Range range(KeyText text) {
-    if (prefix != null) {
-      return Range.prefix(text.bytes(prefix, "--prefix"));
-    }
     var start = text.bytes(from, "--from");
-    return to.isEmpty() ? Range.from(start) : Range.of(start, text.bytes(to, "--to"));
+    var bounds = to.isEmpty() ? Range.from(start) : Range.of(start, text.bytes(to, "--to"));
+    return prefix == null
+        ? bounds
+        : intersect(Range.prefix(text.bytes(prefix, "--prefix")), bounds);
+  }
+
+  private static Range intersect(Range one, Range other) {
+    Comparator<byte[]> order = Arrays::compareUnsigned;
+    var start = Comparators.max(one.start(), other.start(), order);
+    return Stream.concat(one.end().stream(), other.end().stream())
+        .min(order)
+        .map(end -> Range.of(start, Comparators.max(start, end, order)))
+        .orElseGet(() -> Range.from(start));
   }
 }

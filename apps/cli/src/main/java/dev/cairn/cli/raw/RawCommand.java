@@ -1,12 +1,15 @@
 package dev.cairn.cli.raw;
 
+import dev.cairn.backup.cluster.ExpiryClock;
 import dev.cairn.base.config.DurationText;
+import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.CommandGroup;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.CairnClient;
+import dev.cairn.tools.transfer.ExpiringPairs;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -199,7 +202,7 @@ public final class RawCommand extends CommandGroup {
         if (result.swapped()) {
           return Exit.OK;
         }
-        result.previous().map(text::format).ifPresent(this::say);
+        result.previous().ifPresent(previous -> text.say("", previous, console()));
         note(
             "cairn: not set, as the key "
                 + (result.previous().isPresent() ? "has another value" : "does not exist"));
@@ -219,7 +222,20 @@ public final class RawCommand extends CommandGroup {
       var range = arguments.range(flags.text());
       try (var client = flags.connect()) {
         var scan = arguments.keysOnly() ? client.raw().scanKeys(range) : client.raw().scan(range);
-        return arguments.print(scan, flags.text(), console());
+        if (!arguments.isCopy()
+            || (flags.data.keyspace(client) == null && !ExpiringPairs.isV1WithTtl(client, range))) {
+          return arguments.print(scan, flags.text(), console());
+        }
+        try (var connection = flags.data.cluster().connect(1)) {
+          var clock =
+              ExpiryClock.of(
+                  connection, SystemEnv.create().clock(), text -> note("warning: " + text));
+          return arguments.print(
+              scan,
+              pairs -> new ExpiringPairs(client, pairs, clock::latestSeconds, () -> {}),
+              flags.text(),
+              console());
+        }
       }
     }
   }

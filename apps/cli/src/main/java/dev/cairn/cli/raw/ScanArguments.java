@@ -5,6 +5,10 @@ import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.Range;
 import dev.cairn.client.Scan;
 import dev.cairn.tools.transfer.ChangeLines;
+import dev.cairn.tools.transfer.ExpiringPairs;
+import dev.cairn.tools.transfer.ExportLine;
+import java.util.Iterator;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -25,7 +29,8 @@ public final class ScanArguments {
   @Option(
       names = "--limit",
       paramLabel = "N",
-      description = "Maximum number of keys. Default: 100, with a note if there are more.")
+      description =
+          "Maximum number of keys. Default: 100, with a note if there are more; all with --json.")
   private @Nullable Integer limit;
 
   @Option(names = "--all", description = "Print every key of the range.")
@@ -34,7 +39,9 @@ public final class ScanArguments {
   @Option(names = "--keys-only", description = "Print keys without values.")
   private boolean keysOnly;
 
-  @Option(names = "--json", description = "Print JSON Lines, which 'cairn import' reads.")
+  @Option(
+      names = "--json",
+      description = "Print JSON Lines, which 'cairn import' reads. Raw keys keep their expiry.")
   private boolean json;
 
   /// For picocli.
@@ -54,14 +61,29 @@ public final class ScanArguments {
     return keysOnly;
   }
 
+  /// Whether the output can be imported.
+  boolean isCopy() {
+    return json && !keysOnly;
+  }
+
   /// Prints the pairs as they arrive, and returns the exit code.
   public int print(Scan scan, KeyText text, Console console) {
-    boolean defaultLimit = limit == null && !all;
+    return print(scan, ExpiringPairs::never, text, console);
+  }
+
+  /// The same for pairs that may expire.
+  int print(
+      Scan scan,
+      Function<Scan, Iterator<ExportLine.Pair>> addExpiry,
+      KeyText text,
+      Console console) {
+    boolean defaultLimit = limit == null && !all && !json;
     // One more than the default shows whether the limit ended the scan.
-    long toRead = limit != null ? limit : all ? Long.MAX_VALUE : DEFAULT_LIMIT + 1;
+    long toRead = limit != null ? limit : defaultLimit ? DEFAULT_LIMIT + 1 : Long.MAX_VALUE;
     long printed = 0;
-    for (var pair : scan.limit(toRead)) {
-      var key = text.format(pair.key());
+    for (var pairs = addExpiry.apply(scan.limit(toRead)); pairs.hasNext(); ) {
+      var pair = pairs.next();
+      var key = text.format(pair.data().key());
       if (defaultLimit && printed == DEFAULT_LIMIT) {
         console.note(
             "cairn: stopped after %d keys; use --all or --limit for more (the next key is \"%s\")"
@@ -69,9 +91,11 @@ public final class ScanArguments {
         break;
       }
       if (json) {
-        console.say(ChangeLines.pair(pair.key(), keysOnly ? null : pair.value()));
+        console.say(ChangeLines.pair(pair, !keysOnly));
+      } else if (keysOnly) {
+        console.say(key);
       } else {
-        console.say(keysOnly ? key : key + "\t" + text.format(pair.value()));
+        text.say(key + "\t", pair.data().value(), console);
       }
       console.checkOutput();
       printed++;

@@ -5,6 +5,7 @@ import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.tso.UnixTimes;
+import dev.cairn.cli.ctl.MetadataKeyFlag;
 import dev.cairn.cli.server.ConfigSourceBuilder;
 import dev.cairn.cli.terminal.TimeArgument;
 import dev.cairn.cli.terminal.TimeFlag;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /// What the operator tells PD about the cluster to recover.
@@ -64,6 +66,8 @@ final class RecoveryFlags {
       description = "Restore the metadata that `cairn ctl metadata save` wrote.")
   private @Nullable Path file;
 
+  @Mixin private final MetadataKeyFlag key = new MetadataKeyFlag();
+
   @Option(
       names = "--store-dirs",
       paramLabel = "DIR[,...]",
@@ -83,7 +87,7 @@ final class RecoveryFlags {
       paramLabel = "ID[,...]",
       split = ",",
       hideParamSyntax = true,
-      description = "Stores that are lost. They can never join the cluster again.")
+      description = "All stores that are lost. They can never join the cluster again.")
   private List<Long> goneStores = List.of();
 
   @Option(
@@ -132,9 +136,9 @@ final class RecoveryFlags {
     }
   }
 
-  private static String read(Path path) {
+  private String read(Path path) {
     try (var in = Files.newInputStream(path)) {
-      byte[] bytes = in.readNBytes(MetadataFile.BYTES_MAX + 1);
+      byte[] bytes = key.decrypt(in.readNBytes(MetadataFile.BYTES_MAX + 1), path);
       var _ = MetadataFile.decode(bytes, path.toString());
       return Base64.getEncoder().encodeToString(bytes);
     } catch (IOException e) {

@@ -1,8 +1,8 @@
 package dev.cairn.cli.server;
 
+import dev.cairn.base.env.PrivateFiles;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +35,7 @@ public final class ChildServer {
     // RocksDB unpacks its library into the temporary directory, and a killed process leaves it
     // there. Next to the logs, it is removed with them.
     var unpacked = log.resolveSibling("unpacked").toAbsolutePath();
-    Files.createDirectories(unpacked);
+    PrivateFiles.createDirectories(unpacked);
     var command = new ArrayList<String>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     var aotCache = arguments.getFirst() + ".aot";
@@ -51,7 +51,7 @@ public final class ChildServer {
     child.environment().putAll(environment);
     return child
         .redirectErrorStream(true)
-        .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+        .redirectOutput(ProcessBuilder.Redirect.appendTo(PrivateFiles.prepare(log).toFile()))
         .start();
   }
 

@@ -32,21 +32,23 @@ import picocli.CommandLine.Option;
     },
     footer = {
       "",
+      "An address other than loopback needs TLS, or --set security.allow-plaintext=true.",
+      "In these examples, pd.toml names the TLS files; see docs/operate/deployment.md.",
+      "",
       "A single member:",
-      "  cairn pd --data-dir /var/lib/cairn/pd --client-urls http://0.0.0.0:2379 \\",
-      "           --advertise-client-urls http://10.0.1.10:2379",
+      "  cairn pd --config pd.toml --data-dir /var/lib/cairn/pd \\",
+      "    --client-urls https://0.0.0.0:2379 --advertise-client-urls https://10.0.1.10:2379",
       "",
       "The first of three members, which tolerate one failure (start the others likewise):",
-      "  cairn pd --name pd1 --client-urls http://10.0.1.1:2379 --peer-urls http://10.0.1.1:2380"
-          + " \\",
-      "    --initial-cluster"
-          + " pd1=http://10.0.1.1:2380,pd2=http://10.0.1.2:2380,pd3=http://10.0.1.3:2380",
+      "  cairn pd --config pd.toml --name pd1 \\",
+      "    --client-urls https://10.0.1.1:2379 --peer-urls https://10.0.1.1:2380 --initial-cluster \\",
+      "    pd1=https://10.0.1.1:2380,pd2=https://10.0.1.2:2380,pd3=https://10.0.1.3:2380",
       "",
       "A new member of a running cluster; it votes once it has caught up. List members with",
       "'cairn ctl member' and remove one with 'cairn ctl member delete':",
-      "  cairn pd --name pd4 --client-urls http://10.0.1.4:2379 --peer-urls http://10.0.1.4:2380"
-          + " \\",
-      "    --join http://10.0.1.1:2379,http://10.0.1.2:2379"
+      "  cairn pd --config pd.toml --name pd4 \\",
+      "    --client-urls https://10.0.1.4:2379 --peer-urls https://10.0.1.4:2380 \\",
+      "    --join https://10.0.1.1:2379,https://10.0.1.2:2379"
     })
 public final class PdCommand extends CliCommand {
   @Option(names = "--name", paramLabel = "NAME", description = "Name of this member. Default: pd.")
@@ -135,6 +137,7 @@ public final class PdCommand extends CliCommand {
     var effective = bind(withoutEffect);
     var config = effective.toConfig();
     PdConfigCheck.check(config, SystemEnv.create().disk());
+    ListenAddresses.check(config, ListenAddresses.OF_SERVER);
     if (!common.report(
         console(),
         effective,

@@ -34,8 +34,10 @@ import picocli.CommandLine.Option;
     },
     footer = {
       "",
-      "Example:",
-      "  cairn store --data-dir /var/lib/cairn/store --pd 10.0.1.10:2379 \\",
+      "An address other than loopback needs TLS, or --set security.allow-plaintext=true.",
+      "",
+      "Example, where store.toml names the TLS files (docs/operate/deployment.md):",
+      "  cairn store --config store.toml --data-dir /var/lib/cairn/store --pd 10.0.1.10:2379 \\",
       "              --addr 10.0.1.11:20160 --status-addr 10.0.1.11:20180 --labels zone=a,host=n1",
       "",
       "On SIGTERM the store transfers its leaders to other stores before it exits."
@@ -115,6 +117,7 @@ public final class StoreCommand extends CliCommand {
     var env = env();
     // This is the validation of a start. It includes the stored online changes and writes nothing.
     var _ = LiveSettings.open(env.disk(), effective, memory);
+    ListenAddresses.check(effective, ListenAddresses.OF_SERVER);
     var security = effective.security();
     if (!common.report(
         console(),
@@ -132,6 +135,8 @@ public final class StoreCommand extends CliCommand {
       ServerLifecycle.exitWithParent();
     }
     var store = new ReopeningStore(() -> start(env, effective));
+    WatchdogHeartbeats.start();
+    NativeHeapTrimmer.start(memory.limit());
     return ServerLifecycle.await(store::close, store.fatal());
   }
 

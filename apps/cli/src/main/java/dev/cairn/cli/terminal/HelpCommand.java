@@ -9,8 +9,9 @@ import picocli.CommandLine.Parameters;
 /// `cairn help`. Unlike picocli's, it reaches subcommands at any depth.
 @Command(name = "help", description = "Prints the help of a command, as in 'cairn help raw put'.")
 public final class HelpCommand extends CliCommand {
+  @SuppressWarnings("FieldCanBeFinal") // picocli sets it
   @Parameters(arity = "0..*", paramLabel = "COMMAND", description = "A command and subcommands.")
-  private final List<String> names = new ArrayList<>();
+  private List<String> names = new ArrayList<>();
 
   @Override
   public Integer call() {

@@ -11,6 +11,7 @@ import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.zone.ZoneRules;
 import java.util.Locale;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
@@ -28,7 +29,7 @@ public record TimeArgument(long tso, ZoneId zone) {
   private static final long MILLIS_MAX = Timestamps.physicalMillis(Long.MAX_VALUE);
   private static final Pattern TSO = Pattern.compile("[0-9]+");
   private static final Pattern DATE_TIME =
-      Pattern.compile("([0-9]{4}-[0-9]{2}-[0-9]{2})[T ]([0-9:.]+) ?(Z|[+-][0-9:]+)?");
+      Pattern.compile("\\[?([0-9]{4}[-/][0-9]{2}[-/][0-9]{2})[T ]([0-9:.]+) ?(Z|[+-][0-9:]+)?]?");
   private static final DateTimeFormatter SHOWN =
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSS xxx", Locale.ROOT);
 
@@ -68,24 +69,36 @@ public record TimeArgument(long tso, ZoneId zone) {
       if (!parts.matches()) {
         throw invalid(text, "use " + FORMS, null);
       }
-      var local = LocalDateTime.parse(parts.group(1) + "T" + parts.group(2));
-      return of(text, local, parts.group(3) == null ? zone : ZoneOffset.of(parts.group(3)));
+      var local = LocalDateTime.parse(parts.group(1).replace('/', '-') + "T" + parts.group(2));
+      return parts.group(3) == null
+          ? ofLocal(
+              text, local, zone, zone.equals(ZoneId.systemDefault()) ? System.getenv("TZ") : null)
+          : ofLocal(text, local, ZoneOffset.of(parts.group(3)), null);
     } catch (DateTimeException | NumberFormatException e) {
       throw invalid(text, "a field is malformed or out of range; use " + FORMS, e);
     }
   }
 
-  private static TimeArgument of(String text, LocalDateTime local, ZoneId zone) {
-    var offsets = zone.getRules().getValidOffsets(local);
+  /// @param tz the value of `TZ`, if `zone` is what the JVM has made of it
+  static TimeArgument ofLocal(String text, LocalDateTime local, ZoneId zone, @Nullable String tz) {
+    ZoneRules posix;
+    try {
+      posix = tz == null ? null : PosixZone.rules(tz);
+    } catch (DateTimeException e) {
+      throw invalid(text, "cannot tell the offset from TZ=" + tz + "; add one, such as +01:00", e);
+    }
+    var rules = posix == null ? zone.getRules() : posix;
+    var offsets = rules.getValidOffsets(local);
     if (offsets.size() != 1) {
       var problem = offsets.isEmpty() ? "does not exist" : "occurs twice";
       throw invalid(
           text,
           "it %s in %s because the clocks change; add an offset such as %s"
-              .formatted(problem, zone, zone.getRules().getOffset(local)),
+              .formatted(problem, posix == null ? zone : tz, rules.getOffset(local)),
           null);
     }
-    return ofMillis(text, local.toInstant(offsets.getFirst()).toEpochMilli(), zone);
+    var offset = offsets.getFirst();
+    return ofMillis(text, local.toInstant(offset).toEpochMilli(), posix == null ? zone : offset);
   }
 
   private static Duration age(String text) {

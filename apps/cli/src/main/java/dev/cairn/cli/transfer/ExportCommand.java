@@ -10,7 +10,9 @@ import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.Range;
+import dev.cairn.tools.replicate.ForcedCutOver;
 import dev.cairn.tools.transfer.DataMode;
+import dev.cairn.tools.transfer.ExpiringPairs;
 import dev.cairn.tools.transfer.Exporter;
 import dev.cairn.tools.transfer.ServiceSafePoint;
 import dev.cairn.tools.transfer.TransferProgress;
@@ -80,7 +82,7 @@ public final class ExportCommand extends CliCommand {
     var range = ranges.range(new KeyText(hex));
     var progress = new TransferProgress("exported", quiet ? _ -> {} : this::note);
     boolean toFile = !file.equals("-");
-    try (var client = data.connect()) {
+    try (var client = data.builder().fenceToken(fenceToken(mode)).connect()) {
       ExportFile.Content content = out -> export(client, mode, range, out, progress);
       if (toFile) {
         ExportFile.write(Path.of(file), overwrite, content);
@@ -92,6 +94,16 @@ public final class ExportCommand extends CliCommand {
     }
     progress.finish();
     return Exit.OK;
+  }
+
+  /// Lets it save the raw keys that a forced cut-over has left out.
+  private long fenceToken(DataMode mode) {
+    if (mode != DataMode.RAW) {
+      return 0;
+    }
+    try (var cluster = data.cluster().connect(1)) {
+      return ForcedCutOver.exportToken(cluster);
+    }
   }
 
   private DataMode mode() {
@@ -114,7 +126,9 @@ public final class ExportCommand extends CliCommand {
     var exporter = new Exporter(client, out, progress);
     if (mode == DataMode.RAW) {
       boolean hasTtl =
-          withTtl != null ? withTtl : data.keyspace(client) != null || exporter.isV1WithTtl();
+          withTtl != null
+              ? withTtl
+              : data.keyspace(client) != null || ExpiringPairs.isV1WithTtl(client, range);
       try (var connection = data.cluster().connect(1)) {
         var clock =
             ExpiryClock.of(

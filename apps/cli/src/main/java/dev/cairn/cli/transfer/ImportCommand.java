@@ -18,6 +18,7 @@ import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -67,15 +68,15 @@ public final class ImportCommand extends CliCommand {
     try (var in = file.equals("-") ? console().in() : new FileInputStream(file);
         var client = data.connect();
         var connection = data.cluster().connect(1)) {
-      var clock =
-          ExpiryClock.of(connection, SystemEnv.create().clock(), text -> note("warning: " + text));
+      Consumer<String> warnings = text -> note("warning: " + text);
+      var clock = ExpiryClock.of(connection, SystemEnv.create().clock(), warnings);
       new Importer(
               client,
               mode,
               progress,
               found -> bulkWriter(client, connection, found),
               clock::earliestSeconds)
-          .run(in);
+          .run(in, warnings);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read " + file, e);
     }

@@ -17,7 +17,8 @@ import picocli.CommandLine.Mixin;
 /// `cairn txn demo`.
 @Command(
     name = "demo",
-    description = "Shows each step of a transfer between two accounts, and a write conflict.")
+    description =
+        "Shows each step of a transfer between two accounts, and a write conflict. It writes the keys demo/alice and demo/bob.")
 final class DemoCommand extends CliCommand {
   private static final ByteString ALICE = ByteString.copyFromUtf8("demo/alice");
   private static final ByteString BOB = ByteString.copyFromUtf8("demo/bob");

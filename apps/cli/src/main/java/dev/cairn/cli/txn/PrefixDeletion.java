@@ -16,11 +16,14 @@ import dev.cairn.tools.undo.Undo;
 import java.util.Locale;
 
 /// `cairn txn delete --prefix`: an [Undo] whose wanted state has no keys.
-record PrefixDeletion(DataFlags data, Range range, Console console) {
+///
+/// @param targetOptions those that select the same keys in `cairn undo`
+record PrefixDeletion(DataFlags data, Range range, String targetOptions, Console console) {
   int run(CairnClient client) {
     long startTs = client.txn().timestamp();
     var holder = ServiceSafePoint.Holder.ofOneRun("deletion");
-    var reversal = "'cairn undo' with --at " + startTs + " brings them back";
+    var reversal =
+        "to bring them back: cairn undo " + targetOptions + " --missing-only --at " + startTs;
     try (var cluster = data.cluster().connect(1);
         var _ =
             ServiceSafePoint.hold(cluster, data.keyspace(client), holder, startTs, console::note)) {
@@ -41,7 +44,7 @@ record PrefixDeletion(DataFlags data, Range range, Console console) {
     } catch (CairnException e) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,
-          ErrorLine.of(e) + "; some keys may have been deleted, and " + reversal,
+          ErrorLine.of(e) + "; some keys may have been deleted; " + reversal,
           e);
     }
   }

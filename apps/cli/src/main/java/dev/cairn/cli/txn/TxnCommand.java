@@ -8,6 +8,7 @@ import dev.cairn.cli.raw.ScanArguments;
 import dev.cairn.cli.raw.SnapshotFlag;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.CommandGroup;
+import dev.cairn.cli.terminal.CommandHint;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.KvSnapshot;
@@ -168,7 +169,9 @@ public final class TxnCommand extends CommandGroup {
       }
       byte[] start = flags.text().bytes(prefix, "--prefix");
       require(start.length > 0, "--prefix must not be empty");
-      var deletion = new PrefixDeletion(flags.data, Range.prefix(start), console());
+      var deletion =
+          new PrefixDeletion(
+              flags.data, Range.prefix(start), CommandHint.targetOptions(spec()), console());
       return flags.with(deletion::run);
     }
   }

@@ -14,10 +14,9 @@ import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.net.placement.PdClient;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import kvproto.cairnpb.RestoreGrpc;
+import kvproto.cairnpb.RestoreWriteRequest;
 import kvproto.kvrpcpb.PrewriteRequest;
-import kvproto.kvrpcpb.RawDeleteRangeRequest;
-import kvproto.kvrpcpb.RawDeleteRequest;
-import kvproto.kvrpcpb.RawPutRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +24,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Backups, the check and the repair after TiKV's raw requests have damaged transactional records.
+/// Backups, the check and the repair after transactional records were damaged, as raw requests
+/// could in release 0.5. A restore's request does the damage here, since it checks nothing.
 @Tag("full")
 @Timeout(180)
 final class DamagedRecordsTest {
@@ -58,8 +58,22 @@ final class DamagedRecordsTest {
 
   private void deleteValue(FullBackupFixture.Txn txn) {
     byte[] place = StoredKeys.version(stored(txn.primary()), txn.startTs());
-    var request = RawDeleteRequest.newBuilder().setKey(ByteString.copyFrom(place));
-    cluster.send(txn.primary(), true, (stub, to) -> stub.rawDelete(request.setContext(to).build()));
+    damage("default", txn.primary(), place, true);
+  }
+
+  private void damage(String family, String key, byte[] place, boolean deletes) {
+    var request =
+        RestoreWriteRequest.newBuilder().setRawFormat("V1").setCommitTs(1).setUndo(deletes);
+    request
+        .addRecordsBuilder()
+        .setRawCf(family)
+        .setKey(ByteString.copyFrom(place))
+        .setValue(FullBackupFixture.bytes("?"));
+    cluster.send(
+        key,
+        true,
+        (stub, to) ->
+            RestoreGrpc.newBlockingStub(stub.getChannel()).write(request.setContext(to).build()));
   }
 
   private void commitWithoutValue(String key) {
@@ -69,12 +83,7 @@ final class DamagedRecordsTest {
   }
 
   private void overwrite(String family, String key, byte[] place) {
-    var request =
-        RawPutRequest.newBuilder()
-            .setCf(family)
-            .setKey(ByteString.copyFrom(place))
-            .setValue(FullBackupFixture.bytes("?"));
-    cluster.send(key, true, (stub, to) -> stub.rawPut(request.setContext(to).build()));
+    damage(family, key, place, false);
   }
 
   /// Runs a command line, in which `~` stands for the test's directory.
@@ -186,7 +195,7 @@ final class DamagedRecordsTest {
   }
 
   @Test
-  void aRangeDeletionOfManyValuesIsRepaired() {
+  void theLossOfManyValuesIsRepaired() {
     var request =
         PrewriteRequest.newBuilder()
             .setPrimaryLock(FullBackupFixture.bytes("old/0"))
@@ -200,11 +209,10 @@ final class DamagedRecordsTest {
     }
     cluster.send("old/", true, (stub, to) -> stub.kvPrewrite(request.setContext(to).build()));
     var pending = prewrite("old/pending");
-    var deletion =
-        RawDeleteRangeRequest.newBuilder()
-            .setStartKey(FullBackupFixture.bytes("old/"))
-            .setEndKey(FullBackupFixture.bytes("old0"));
-    cluster.send("old/", true, (stub, to) -> stub.rawDeleteRange(deletion.setContext(to).build()));
+    deleteValue(pending);
+    for (int i = 0; i < 300; i++) {
+      deleteValue(new FullBackupFixture.Txn("old/" + i, request.getStartVersion(), 0, false));
+    }
     long rewritten = cluster.put("old/7", "again");
 
     assertThat(run(Exit.FAILED, "ctl region --check")).contains("transactional keys: 300");

@@ -312,12 +312,14 @@ final class FullBackupTest {
   }
 
   @Test
-  void verificationSaysThatTheDefinitionsMayBeLost() throws IOException {
+  void verificationFailsWithoutDefinitionsUnlessTheReleaseMayHaveWrittenNone() throws IOException {
     start(RawFormat.V1);
     backup(Exit.OK);
     var url = location.toString();
     assertThat(offline(Exit.OK, "backup", "verify", "--storage", url)).doesNotContain("warning");
     Files.delete(location.resolve("definitions.meta"));
+    assertThat(offline(Exit.FAILED, "backup", "verify", "--storage", url)).contains("is missing");
+    Files.delete(location.resolve("history.meta"));
     assertThat(offline(Exit.OK, "backup", "verify", "--storage", url))
         .contains("warning: the backup has no definitions.meta");
   }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.protobuf.ByteString;
 import com.sun.net.httpserver.HttpServer;
+import dev.cairn.backup.cluster.ClusterLogFlush;
 import dev.cairn.backup.cluster.LogTaskAdmin;
 import dev.cairn.backup.cluster.LogTaskConfirmation;
 import dev.cairn.backup.cluster.LogTaskStarter;
@@ -43,7 +44,9 @@ import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import kvproto.cairnpb.LogTaskHeartbeatRequest;
 import kvproto.cairnpb.StartLogTaskRequest;
+import kvproto.kvrpcpb.CommitRequest;
 import kvproto.kvrpcpb.PrepareFlashbackToVersionRequest;
+import kvproto.kvrpcpb.PrewriteRequest;
 import kvproto.logbackuppb.GetLastFlushTSOfRegionRequest;
 import kvproto.logbackuppb.LogBackupGrpc;
 import kvproto.tikvpb.TikvGrpc;
@@ -192,7 +195,7 @@ final class LogBackupCommandTest {
         signature = signatures.take();
       }
       assertThat(signature).contains("=second/");
-      log(Exit.OK, "stop");
+      log(Exit.OK, "stop", "--force");
     } finally {
       s3.stop(0);
     }
@@ -237,6 +240,18 @@ final class LogBackupCommandTest {
     assertThat(json("status", "--storage", location()).path("truncated_ts").asLong())
         .isEqualTo(checkpoint);
     assertThat(log(Exit.OK, "status", "--storage", location())).contains("daily");
+  }
+
+  @Test
+  void aRunningTaskIsFlushedBeforeTheWholeClusterStops() {
+    try (var connection = connect()) {
+      assertThat(ClusterLogFlush.beforeShutdown(connection, env.clock())).isEmpty();
+      log(Exit.OK, "start", "--storage", location(), "--flush-interval", "1h");
+      long now = PdClient.await(connection.pd().timestamp());
+
+      assertThat(ClusterLogFlush.beforeShutdown(connection, env.clock())).isEmpty();
+      assertThat(new LogTaskAdmin(connection.pd()).task().getCheckpoint()).isGreaterThan(now);
+    }
   }
 
   @Test
@@ -327,6 +342,34 @@ final class LogBackupCommandTest {
     Files.move(away, obstacle);
     log(Exit.OK, "resume");
     log(Exit.OK, "status");
+  }
+
+  @Test
+  void aFlushGetsPastTheLocksOfADeadClient() {
+    log(Exit.OK, "start", "--storage", location(), "--flush-interval", "1h");
+    try (var connection = connect()) {
+      var route = PdClient.await(connection.regions().locate(ByteString.EMPTY));
+      var store = TikvGrpc.newBlockingStub(connection.channels().channel(route.address()));
+      var primary = ByteString.copyFromUtf8("primary");
+      var prewrite =
+          PrewriteRequest.newBuilder()
+              .setContext(route.context())
+              .setPrimaryLock(primary)
+              .setStartVersion(PdClient.await(connection.pd().timestamp()))
+              .setLockTtl(600_000);
+      prewrite.addMutationsBuilder().setKey(primary).setValue(primary);
+      prewrite.addMutationsBuilder().setKey(ByteString.copyFromUtf8("secondary")).setValue(primary);
+      assertThat(store.kvPrewrite(prewrite.build()).getErrorsList()).isEmpty();
+      var commit =
+          CommitRequest.newBuilder()
+              .setContext(route.context())
+              .setStartVersion(prewrite.getStartVersion())
+              .setCommitVersion(PdClient.await(connection.pd().timestamp()))
+              .addKeys(primary);
+      assertThat(store.kvCommit(commit.build()).getCommitVersion()).isPositive();
+
+      log(Exit.OK, "flush");
+    }
   }
 
   @Test

@@ -152,6 +152,22 @@ final class LostLogFilesTest {
   }
 
   @Test
+  void withoutItsInventoryALogIsNotKnownToHaveItsLastFlush() throws IOException {
+    loseLast("log/inventory");
+
+    assertThat(status(Exit.FAILED)).contains("log/inventory");
+    assertThat(restore(Exit.FAILED, "latest")).contains("--allow-incomplete");
+  }
+
+  @Test
+  void aLogWithADamagedHistoryMayBeThatOfAClone() throws IOException {
+    var damaged = damageLast("log/history.meta");
+
+    assertThat(status(Exit.FAILED)).contains(damaged);
+    assertThat(restore(Exit.FAILED, "latest")).contains("different copies");
+  }
+
+  @Test
   void aLostDataFileFailsTheStatus() throws IOException {
     var lost = loseLast("log/data");
 
@@ -159,7 +175,7 @@ final class LostLogFilesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"log/data,1", "log/meta,1", "log/definitions,1", "log/inventory,0"})
+  @CsvSource({"log/data,1", "log/meta,1", "log/definitions,1", "log/inventory,1"})
   void aDamagedFileFailsTheStatusAndOnlyTheTimesThatNeedIt(String directory, int codeOfLatest)
       throws IOException {
     var damaged = damageLast(directory);

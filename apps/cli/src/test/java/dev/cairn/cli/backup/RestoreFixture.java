@@ -2,6 +2,7 @@ package dev.cairn.cli.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Lists;
 import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
@@ -18,6 +19,8 @@ import dev.cairn.backup.storage.Storages;
 import dev.cairn.backup.storage.StreamingStorage;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.MemComparable;
+import dev.cairn.base.config.ConfigBinder;
+import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Env;
@@ -31,6 +34,7 @@ import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdServer;
+import dev.cairn.pd.PdSettings;
 import dev.cairn.server.StoreServer;
 import dev.cairn.server.config.StoreServerConfig;
 import dev.cairn.server.config.TikvDialect;
@@ -42,8 +46,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import kvproto.backup.BackupGrpc;
+import kvproto.backup.BackupRequest;
+import kvproto.backup.BackupResponse;
 import kvproto.etcdserverpb.DeleteRangeRequest;
 import kvproto.etcdserverpb.KVGrpc;
 import kvproto.kvrpcpb.APIVersion;
@@ -78,7 +87,16 @@ final class RestoreFixture implements AutoCloseable {
     this.format = format;
     var clock = new ShiftedClock(env.clock(), ahead);
     var serverEnv = new Env(clock, env.random(), env.disk(), env.loops());
-    pd = PdServer.start(serverEnv, PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0"));
+    var security = Stream.of(settings).filter(flag -> flag.key().startsWith("security.")).toList();
+    pd =
+        PdServer.start(
+            serverEnv,
+            ConfigRecords.copy(
+                PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0"),
+                Map.of(
+                    "extension",
+                    ConfigBinder.bind(PdSettings.defaults(), ConfigSource.flags(security))
+                        .extension())));
     var defaults =
         TikvDialect.INSTANCE.bind(
             StoreServerConfig.DEFAULT, new TreeSet<>(), ConfigSource.flags(List.of(settings)));
@@ -114,6 +132,22 @@ final class RestoreFixture implements AutoCloseable {
     var console = new Console(new PrintWriter(out, true), new PrintWriter(err, true));
     assertThat(Main.run(console, line.toArray(String[]::new))).as("%s%s", out, err).isEqualTo(code);
     return out + err.toString();
+  }
+
+  /// Runs a restore command that dies once it has loaded its keys.
+  void interrupt(String... arguments) {
+    var line = new ArrayList<>(List.of(arguments));
+    line.addAll(List.of("--pd", pd.clientAddress()));
+    var dying =
+        new PrintWriter(new StringWriter()) {
+          @Override
+          public void print(String text) {
+            if (text.startsWith("restore ")) {
+              throw new IllegalStateException("killed");
+            }
+          }
+        };
+    assertThat(Main.run(new Console(dying, dying), line.toArray(String[]::new))).isNotZero();
   }
 
   /// Restores one part at a time, and runs `action` when `phase` begins.
@@ -167,6 +201,17 @@ final class RestoreFixture implements AutoCloseable {
             connection.call(
                 pd.clientAddress(), KVGrpc.getDeleteRangeMethod(), request.build(), TIMEOUT));
     assertThat(response.getDeleted()).isPositive();
+  }
+
+  PdClient pd() {
+    return connection.pd();
+  }
+
+  /// The store's first response.
+  BackupResponse send(BackupRequest.Builder request) {
+    var channel = connection.channels().channel(store.address().toString());
+    return Lists.newArrayList(BackupGrpc.newBlockingStub(channel).backup(request.build()))
+        .getFirst();
   }
 
   long timestamp() {

@@ -3,6 +3,7 @@ package dev.cairn.cli.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.cairn.backup.cluster.BackupScheduleClient;
 import dev.cairn.backup.cluster.BackupScheduleClient.State;
 import dev.cairn.backup.cluster.LogTaskAdmin;
@@ -232,13 +233,24 @@ final class ScheduleCommandTest {
     assertThat(log()).isNotEqualTo(firstLog);
     assertThat(restore(Exit.OK, "a/", "latest")).contains(" 1 keys");
     var secondBackup = lastBackup();
+    long beforeClone = status().at("/last_backup/ts").asLong();
 
     cluster.close();
     cluster = new FullBackupFixture(dir.resolve("abandoned"), RawFormat.V1);
     awaitRepair(status -> status.at("/last_failure/message").asText().contains("may be a clone"));
     assertThat(status().path("backups").asInt()).isOne();
     assertThat(List.of(firstBackup, secondBackup)).allMatch(Files::exists);
-    assertThat(restore(Exit.FAILED, "b/", "latest")).contains("--cluster-id");
+    assertThat(restore(Exit.OK, "b/", "latest")).contains(lastBackup().toString(), " 2 keys");
+    assertThat(restore(Exit.FAILED, "c/", beforeClone)).contains("--cluster-id");
+    var listed =
+        FullBackupFixture.offline(Exit.OK, "backup", "list", "--json", "--storage=" + storage);
+    assertThat(new ObjectMapper().readTree(listed).findValuesAsText("history"))
+        .hasSize(3)
+        .doesNotHaveDuplicates();
+    try (var other = new RestoreFixture(dir.resolve("other"), RawFormat.V1)) {
+      assertThat(other.run(Exit.FAILED, "restore", "point", "--storage=" + storage, "--to=latest"))
+          .contains("--cluster-id");
+    }
   }
 
   private static void copy(Path from, Path to) throws IOException {
@@ -460,7 +472,8 @@ final class ScheduleCommandTest {
         .isEqualTo(new BackupScheduleClient.Comparison(State.EQUAL, Owner.COMMAND));
     assertThat(client.compare(BackupSchedule.parse(Map.of("storage", "/other"))).state())
         .isEqualTo(State.DIFFERENT);
-    assertThat(client.remove(Owner.TOPOLOGY, false)).isFalse();
+    assertThat(client.remove(Owner.TOPOLOGY, BackupScheduleClient.LogEnd.FLUSH_AND_STOP, _ -> {}))
+        .isFalse();
     try (var other = new FullBackupFixture(dir.resolve("other"), RawFormat.V1)) {
       other.put("other", "1");
       var line = "backup schedule set --wait --interval=1s --retention=1s --json --storage=";

@@ -31,16 +31,20 @@ import kvproto.pdpb.PDGrpc;
 import kvproto.pdpb.UpdateGCSafePointRequest;
 import kvproto.pdpb.UpdateGCSafePointResponse;
 
-/// A cluster with one store, on which a test runs commands and decides how far GC has come.
+/// A cluster on which a test runs commands and decides how far GC has come.
 final class UndoFixture implements AutoCloseable {
   final EmbeddedCluster cluster;
   final CairnClient client;
   final ClusterConnection connection;
 
   UndoFixture(ApiVersion version) {
+    this(version, 1);
+  }
+
+  UndoFixture(ApiVersion version, int stores) {
     cluster =
         EmbeddedCluster.builder()
-            .stores(1)
+            .stores(stores)
             .apiVersion(version)
             .pdSetting("schedule.gc-life-time", "0s")
             .start();

@@ -4,9 +4,20 @@ import static dev.cairn.cli.terminal.Exit.FAILED;
 import static dev.cairn.cli.terminal.Exit.OK;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import dev.cairn.backup.cluster.ClusterLogFlush;
+import dev.cairn.backup.format.JsonFile;
+import dev.cairn.backup.history.Claim;
+import dev.cairn.backup.history.HistoryFile;
+import dev.cairn.backup.storage.StorageConfig;
+import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.client.ApiVersion;
+import dev.cairn.client.Range;
+import dev.cairn.client.routing.KeyCodec;
+import dev.cairn.tools.undo.MvccHistory;
+import dev.cairn.tools.undo.UndoJournal;
+import dev.cairn.tools.undo.WriteTracking;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,10 +68,14 @@ final class UndoFromBackupsTest {
       assertThat(db.run(FAILED, restore + "--into-prefix y/")).contains("checksum");
       undoRawKeys(version, before);
       undoTransactionalKeys(before);
+      keepRawWritesThatChangeNothing();
+      continueInterruptedBatch(version);
+      bringBackLaterKeys();
       assertThat(db.run(FAILED, "undo --prefix k/ --yes --at " + beforeBackup))
           .contains("the stores have the history from", "backups restore the times from");
       assertThat(db.run(FAILED, "txn get k/changed --at " + before))
           .contains("below the GC safe point; the stores have the history from");
+      refuseLogOfCopy(before);
     }
   }
 
@@ -127,11 +142,81 @@ final class UndoFromBackupsTest {
     assertUndone(db.rawPairs("k"));
     assertThat(db.txnPairs("k")).isEqualTo(mistaken);
     if (version == ApiVersion.V2) {
-      assertThat(db.run(FAILED, "undo --raw --prefix t/ --yes --at " + before))
-          .contains("cannot undo the large key t/big", "changed: 1");
+      assertThat(db.run(OK, "undo --raw --prefix t/ --yes --at " + before)).contains("changed: 2");
+      assertThat(db.client.raw().get("t/big").orElseThrow().equals("a".repeat(5 << 20))).isTrue();
       assertThat(db.client.raw().ttl("t/expires").orElseThrow())
           .isBetween(Duration.ofMinutes(30), Duration.ofHours(1));
     }
+  }
+
+  private void keepRawWritesThatChangeNothing() {
+    var raw = db.client.raw();
+    var old = List.of("s/deleted", "s/ranged", "s/undone");
+    old.forEach(key -> raw.put(key, "old"));
+    // In API V1 this value divides the range deletion below.
+    db.put("s/rare", "v".repeat(300));
+    long before = flush();
+    old.forEach(raw::delete);
+    List.of("s/renewed", "s/compared").forEach(key -> raw.put(key, "new"));
+
+    db.confirm(
+        OK,
+        "undo --raw --prefix s/ --at " + before,
+        () -> {
+          raw.put("s/renewed", "new");
+          raw.delete("s/deleted");
+          raw.deleteRange(Range.prefix("s/ra"));
+          assertThat(raw.compareAndSwap("s/compared", "other", "newer").swapped()).isFalse();
+        });
+    assertThat(db.rawPairs("s/")).isEqualTo(Map.of("s/renewed", "new", "s/undone", "old"));
+  }
+
+  /// The first run has written one key of its batch, and a client has then changed it back.
+  private void continueInterruptedBatch(ApiVersion version) {
+    long before = flush();
+    List.of("u/1", "u/2").forEach(key -> db.client.raw().put(key, "new"));
+    var codec = version == ApiVersion.V2 ? KeyCodec.raw(0) : KeyCodec.RAW;
+    var stored = MvccHistory.storedRange(codec, Range.prefix("u/"));
+    new WriteTracking(db.connection, 1, stored).start();
+    new UndoJournal(db.connection.pd(), true, stored)
+        .save(new UndoJournal.Task(before, flush(), 1, ByteString.EMPTY, "--at '-1h'"));
+    db.client.raw().delete("u/1");
+    db.client.raw().put("u/1", "new");
+
+    assertThat(db.run(OK, "undo --raw --prefix u/ --yes --at -1h")).contains("Continuing");
+    assertThat(db.rawPairs("u/")).isEqualTo(Map.of("u/1", "new"));
+  }
+
+  private void bringBackLaterKeys() {
+    putBoth("m/updated", "old");
+    long before = flush();
+    var last = Map.of("m/updated", "paid", "m/placed", "new");
+    last.forEach(this::putBoth);
+    last.keySet().forEach(db::delete);
+    db.client.raw().deleteRange(Range.prefix("m/"));
+    db.gcUpTo(flush());
+
+    var undo = "undo --prefix m/ --missing-only --yes --at " + before;
+    assertThat(db.run(OK, undo)).contains("from the backups");
+    db.run(OK, undo + " --raw");
+    assertThat(db.txnPairs("m/")).isEqualTo(last);
+    assertThat(db.rawPairs("m/")).isEqualTo(last);
+  }
+
+  /// As if this cluster were a clone that writes no backups, and the original had gone on.
+  private void refuseLogOfCopy(long before) throws IOException {
+    db.run(OK, "backup schedule remove");
+    Path log;
+    try (var files = Files.walk(dir)) {
+      log = files.filter(file -> file.endsWith(HistoryFile.OF_LOG)).findAny().orElseThrow();
+    }
+    var config = new StorageConfig(log.getParent().getParent().toString(), "");
+    try (var storage = Storages.open(config, SystemEnv.create())) {
+      JsonFile.write(
+          storage, HistoryFile.OF_LOG, new HistoryFile(0, List.of(new Claim(1, db.now()))));
+    }
+    assertThat(db.run(FAILED, "undo --prefix k/ --yes --storage %s --at %d".formatted(dir, before)))
+        .contains("another copy of this cluster has written it");
   }
 
   private void undoTransactionalKeys(long before) {

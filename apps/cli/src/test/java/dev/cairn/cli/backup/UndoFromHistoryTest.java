@@ -7,10 +7,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.tso.Timestamps;
+import dev.cairn.cli.Main;
+import dev.cairn.cli.terminal.Console;
 import dev.cairn.client.ApiVersion;
 import dev.cairn.client.Range;
 import dev.cairn.tools.undo.MvccHistory;
 import dev.cairn.tools.undo.UndoJournal;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.Writer;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
@@ -85,9 +91,73 @@ final class UndoFromHistoryTest {
   }
 
   @Test
+  void missingOnlyBringsBackWhatWasWrittenAndDeletedSinceTheTime() {
+    db.put("i/updated", "old");
+    long before = db.now();
+    var last = Map.of("i/updated", "paid", "i/placed", "new", "i/empty", "");
+    last.forEach(db::put);
+    last.keySet().forEach(db::delete);
+
+    db.run(OK, "undo --prefix i/ --missing-only --yes --at " + before);
+    assertThat(db.txnPairs("i/")).isEqualTo(last);
+  }
+
+  @Test
+  void theHintsSelectTheSameKeysAndKeepLaterWrites() {
+    db.cluster.createKeyspace("shop");
+    db.run(OK, "txn put j/1 one --keyspace shop");
+    var hint = hint(db.run(OK, "txn delete --hex --prefix 6a2f --keyspace shop"));
+    db.run(OK, "txn put j/2 two --keyspace shop");
+
+    var output = db.run(OK, hint + " --yes");
+    assertThat(db.run(OK, "txn scan --keyspace shop")).isEqualTo("j/1\tone\nj/2\ttwo\n");
+    db.run(OK, hint(output) + " --yes");
+    assertThat(db.run(OK, "txn scan --keyspace shop")).isEqualTo("j/2\ttwo\n");
+    assertThat(db.run(OK, "undo --prefix j/ --at " + reversalTime(output)))
+        .contains("nothing to undo among the transactional keys of the keyspace DEFAULT");
+  }
+
+  private static String hint(String output) {
+    return output.substring(output.lastIndexOf("cairn undo") + "cairn ".length()).strip();
+  }
+
+  @Test
+  void aSettingThatWouldHaveNoEffectIsRefused() {
+    db.run(OK, "ctl gc owner client");
+    assertThat(db.run(FAILED, "ctl config set gc-life-time 24h")).contains("owner", "a client");
+    db.run(FAILED, "ctl config set schedule.gc-life-time 24h --for 60");
+    db.run(OK, "ctl gc owner pd --life-time 48h");
+    assertThat(db.run(OK, "ctl config show")).containsPattern("gc-life-time +(48h|2d)");
+    db.run(OK, "ctl config set gc-life-time 0s");
+
+    for (var change :
+        List.of(
+            "high-space-ratio 0.6",
+            "high-space-ratio 0.6 --for 60",
+            "--store all gc.batch-keys 1",
+            "--store all tracing.sample-ratio 0.5")) {
+      assertThat(db.run(FAILED, "ctl config set " + change)).contains("no effect");
+    }
+    assertThat(db.run(FAILED, "ctl config set log.level info --for 60")).contains("limited time");
+  }
+
+  @Test
+  void topEndsWhenItsOutputIsClosed() {
+    var closed = new PrintWriter(Writer.nullWriter());
+    closed.close();
+    var errors = new StringWriter();
+    var top = "ctl top --interval 1 --rounds 3600 --pd " + db.cluster.pdAddresses();
+
+    assertThat(Main.run(new Console(closed, new PrintWriter(errors)), top.split(" ", -1)))
+        .isEqualTo(FAILED);
+    assertThat(errors.toString()).contains("cannot write to standard output");
+  }
+
+  @Test
   void aWriteAfterTheStartStaysEvenIfItLeavesTheSameValue() {
     long before = makeMistake("c/");
     db.put("c/other", "new");
+    db.delete("c/same");
     var output =
         db.confirm(
             OK,
@@ -97,11 +167,11 @@ final class UndoFromHistoryTest {
               db.delete("c/deleted");
               db.put("c/changed", "new");
               db.put("c/added", "newer");
+              db.delete("c/same");
             });
 
-    assertThat(output).contains("restored: 0, changed: 0, deleted: 1", "after the start: 3");
-    assertThat(db.txnPairs("c/"))
-        .isEqualTo(Map.of("c/changed", "new", "c/same", "old", "c/added", "newer"));
+    assertThat(output).contains("restored: 0, changed: 0, deleted: 1", "after the start: 4");
+    assertThat(db.txnPairs("c/")).isEqualTo(Map.of("c/changed", "new", "c/added", "newer"));
   }
 
   @Test
@@ -127,7 +197,9 @@ final class UndoFromHistoryTest {
     db.put("e/a", "in a finished batch");
     var stored = MvccHistory.storedRange(db.client.txn().context().codec(), Range.prefix("e/"));
     new UndoJournal(db.connection.pd(), false, stored)
-        .save(new UndoJournal.Task(before, db.now(), ByteString.copyFromUtf8("e/a"), "--at '-1h'"));
+        .save(
+            new UndoJournal.Task(
+                before, db.now(), 0, ByteString.copyFromUtf8("e/a"), "--at '-1h'"));
     db.put("e/deleted", "old");
     db.put("e/changed", "newer");
 

@@ -147,13 +147,14 @@ final class CutOverTest {
       assertThatThrownBy(
               () -> pausing(pair.command + "--cut-over --reverse", "step 6/", CutOverTest::kill))
           .hasMessage("killed");
+      assertThat(pair.run("--cut-over")).startsWith("1 ").contains("add --reverse");
       try (var connection = StandbyPair.flags(from).connect(1)) {
         // The fence that a forced cut-over in the other direction leaves if it is killed.
         var fences = new WriteFences(connection);
         var idle = fences.find(StandbyPair.keyspaceId(from, "both")).orElseThrow();
         var note =
             ByteString.copyFromUtf8(idle.note().toStringUtf8().replace("IDLE", "CHOSEN_BY_FORCE"));
-        fences.put(new WriteFence(idle.keyspace(), idle.reason(), 1, note, idle.version()));
+        fences.put(new WriteFence(idle.keyspace(), idle.reason(), 1, note, idle.version(), 0));
       }
 
       assertThat(pair.run("--cut-over --reverse"))
@@ -235,28 +236,44 @@ final class CutOverTest {
 
   @Test
   void aCutOverThatCannotCatchUpFailsAndLeavesThePrimaryWritable() {
-    try (var pair = new StandbyPair(from, to, "stuck");
-        var connection = StandbyPair.flags(from).connect(1)) {
+    try (var pair = new StandbyPair(from, to, "stuck")) {
       pair.storeVersion1(pair.primary.txn().timestamp());
       pair.put("held", "1");
-      var key = wire(pair.primary, "held");
-      var stored = ByteString.copyFrom(pair.primary.txn().context().codec().toStored(key).bytes());
-      var route = connection.regions().locate(stored).join();
-      var prewrite =
-          PrewriteRequest.newBuilder()
-              .setContext(route.context().toBuilder().setApiVersion(APIVersion.V2))
-              .setStartVersion(pair.primary.txn().timestamp())
-              .setPrimaryLock(key)
-              .setLockTtl(600_000)
-              .addMutations(Mutation.newBuilder().setOp(Op.Put).setKey(key).setValue(key));
-      var store = TikvGrpc.newBlockingStub(connection.channels().channel(route.address()));
-      assertThat(store.kvPrewrite(prewrite.build())).hasToString("");
+      holdLock(pair);
 
       assertThat(pair.run("--cut-over --timeout 5s"))
           .startsWith("1 ")
           .contains("not cut over", "no progress for 5 s");
       assertThat(isWritable(pair.primary)).isTrue();
     }
+  }
+
+  @Test
+  void aVerificationThatALockHoldsUpFailsAfterTheTimeout() {
+    try (var pair = new StandbyPair(from, to, "unverified")) {
+      pair.storeVersion1(pair.primary.txn().timestamp());
+      holdLock(pair);
+
+      assertThat(pair.run("--verify --timeout 5s"))
+          .startsWith("1 ")
+          .contains("cannot watch the primary's latest commits");
+    }
+  }
+
+  private static void holdLock(StandbyPair pair) {
+    var connection = pair.primary.connection();
+    var key = wire(pair.primary, "held");
+    var stored = ByteString.copyFrom(pair.primary.txn().context().codec().toStored(key).bytes());
+    var route = connection.regions().locate(stored).join();
+    var prewrite =
+        PrewriteRequest.newBuilder()
+            .setContext(route.context().toBuilder().setApiVersion(APIVersion.V2))
+            .setStartVersion(pair.primary.txn().timestamp())
+            .setPrimaryLock(key)
+            .setLockTtl(600_000)
+            .addMutations(Mutation.newBuilder().setOp(Op.Put).setKey(key).setValue(key));
+    var store = TikvGrpc.newBlockingStub(connection.channels().channel(route.address()));
+    assertThat(store.kvPrewrite(prewrite.build())).hasToString("");
   }
 
   private static ByteString wire(CairnClient client, String key) {
@@ -327,6 +344,8 @@ final class CutOverTest {
       archive(target, "shop");
       all.replicate("");
 
+      var status = "replicate --status --to " + target.pdAddresses();
+      await(() -> cairn(status).startsWith("1 incomplete: keyspace shop is not copied"));
       assertThat(all.run("--cut-over --timeout 10s"))
           .startsWith("1 ")
           .contains("keyspace shop is not copied");
@@ -347,7 +366,10 @@ final class CutOverTest {
       assertThat(StandbyPair.keyspaceId(target, "orders")).isEqualTo(2);
       assertThat(StandbyPair.keyspaceId(target, "billing")).isEqualTo(3);
 
+      all.stopReplicator();
+      succeed("raw put last 1 --keyspace billing --pd " + source.pdAddresses());
       archive(source, "billing");
+      all.replicate("");
       var status = "replicate --status --to " + target.pdAddresses();
       await(() -> !cairn(status).contains("billing"));
       assertThat(cairn(status)).startsWith("0 ").contains("orders").doesNotContain("other ids");
@@ -355,6 +377,38 @@ final class CutOverTest {
       succeed(all.command + "--cut-over --force");
       target.createKeyspace("new");
       assertThat(StandbyPair.keyspaceId(target, "new")).isEqualTo(5);
+      succeed("ctl keyspace set billing enabled --pd " + target.pdAddresses());
+      assertThat(cairn("raw get last --keyspace billing --pd " + target.pdAddresses()))
+          .startsWith("0 1");
+    }
+  }
+
+  @Test
+  void aVerificationFindsWhatAStoppedReplicatorHasMissedAndBlocksSurviveTheCutOver() {
+    try (var source = EmbeddedCluster.builder().stores(1).start();
+        var target = EmbeddedCluster.builder().stores(1).start();
+        var all = new StandbyPair(source, target, null)) {
+      var a = " --pd " + source.pdAddresses();
+      var b = " --pd " + target.pdAddresses();
+      succeed("ctl block forgiven" + a, "ctl block own" + b);
+      all.replicate("");
+      all.awaitHealthy();
+      all.stopReplicator();
+      succeed(
+          "ctl unblock forgiven" + a,
+          "ctl block reports@127.0.0.1" + a,
+          "ctl quota set --name app 9" + a);
+
+      assertThat(all.run("--verify"))
+          .startsWith("1 incomplete")
+          .contains("block the client 'reports@127.0.0.1'", "the quota name/app");
+      succeed(all.command + "--cut-over");
+
+      try (var blocked = StandbyPair.flags(target).clientBuilder().name("reports").connect()) {
+        assertThatThrownBy(() -> blocked.raw().get("k")).hasMessageContaining("blocked");
+      }
+      assertThat(cairn("ctl unblock own" + b)).contains("is unblocked");
+      assertThat(cairn("ctl unblock forgiven" + b)).contains("was not blocked");
     }
   }
 

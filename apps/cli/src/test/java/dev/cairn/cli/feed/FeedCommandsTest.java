@@ -48,26 +48,34 @@ final class FeedCommandsTest {
   void watchPrintsJsonLines(EmbeddedCluster cluster) {
     try (var client = create(cluster, "watched")) {
       client.txn().execute(txn -> txn.put("k1", "a\"\n"));
+      client.txn().execute(txn -> txn.put("k3", ""));
       long from = client.txn().timestamp();
       client
           .txn()
           .execute(txn -> {
             txn.delete("k1");
             txn.put("k2", "\0");
+            txn.put("k3", "x");
             txn.put("other", "x");
           });
       var output =
           cairn(
               "watch k --snapshot --keyspace watched --pd %s --from %d --until %d"
                   .formatted(cluster.pdAddresses(), from, client.txn().timestamp()));
-      assertThat(output.replaceAll("\\d{18}", "TS").replaceAll("cairn: waiting.*\n", ""))
+      assertThat(
+              output
+                  .replace(StandbyPair.identity(client), "SOURCE")
+                  .replaceAll("\\d{18}", "TS")
+                  .replaceAll("cairn: waiting.*\n", ""))
           .isEqualTo(
 """
 0 {"op":"snapshot","key":"k1","value":"a\\"\\n"}
-{"checkpoint":"TS"}
+{"op":"snapshot","key":"k3","value":""}
+{"checkpoint":"TS@SOURCE"}
 {"op":"delete","key":"k1","old_value":"a\\"\\n","commit_ts":"TS","start_ts":"TS"}
 {"op":"put","key":"k2","value_base64":"AA==","commit_ts":"TS","start_ts":"TS"}
-{"checkpoint":"TS"}
+{"op":"put","key":"k3","value":"x","old_value":"","commit_ts":"TS","start_ts":"TS"}
+{"checkpoint":"TS@SOURCE"}
 """);
     }
   }
@@ -129,7 +137,7 @@ final class FeedCommandsTest {
           .contains("cut over: consistent at");
       assertThat(running.join()).startsWith("0 ");
       assertThat(standby.txn().snapshot().scan(Range.all()).toList())
-          .isEqualTo(primary.txn().snapshot().scan(Range.all()).toList());
+          .isEqualTo(StandbyPair.scanDespiteFence(cluster, "a"));
       assertThat(cairn(command + "b")).contains("a new standby must be empty");
       assertThat(cairn("ctl gc --pd " + pd)).doesNotContain("cairn-replicate-");
     }

@@ -9,6 +9,7 @@ import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.client.ApiVersion;
 import dev.cairn.client.CairnClient;
+import dev.cairn.client.KeyValue;
 import dev.cairn.client.Range;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.internal.WriteFence;
@@ -36,11 +37,13 @@ final class StandbyPair implements AutoCloseable {
   CompletableFuture<Integer> exit;
   final String command;
   final StringWriter output = new StringWriter();
+  private final EmbeddedCluster source;
   private final EmbeddedCluster target;
   private final String keyspace;
   private Thread replicator;
 
   StandbyPair(EmbeddedCluster source, EmbeddedCluster target, String keyspace) {
+    this.source = source;
     this.target = target;
     this.keyspace = keyspace;
     primary = connect(source, keyspace);
@@ -200,7 +203,15 @@ final class StandbyPair implements AutoCloseable {
 
   void assertEqual() {
     assertThat(standby.txn().snapshot().scan(Range.all()).toList())
-        .isEqualTo(primary.txn().snapshot().scan(Range.all()).toList());
+        .isEqualTo(scanDespiteFence(source, keyspace));
+  }
+
+  /// The transactional pairs, also of an old primary.
+  static List<KeyValue> scanDespiteFence(EmbeddedCluster cluster, String keyspace) {
+    var builder = flags(cluster).clientBuilder().fenceToken(2);
+    try (var client = (keyspace == null ? builder : builder.keyspace(keyspace)).connect()) {
+      return client.txn().snapshot().scan(Range.all()).toList();
+    }
   }
 
   @Override

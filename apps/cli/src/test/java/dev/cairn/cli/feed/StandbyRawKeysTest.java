@@ -127,13 +127,26 @@ final class StandbyRawKeysTest {
       if (isOfRelease03) {
         pair.storeVersion1(pair.primary.txn().timestamp());
       }
-      pair.replicate("");
-      pair.awaitHealthy();
+      assertThat(pair.run("")).startsWith("1 ").contains("cannot fence the standby", "such as own");
+      pair.replicate("--allow-unfenced");
       assertThat(isWritable(pair.standby)).isTrue();
       assertThat(pair.run("--status")).contains("raw keys are not copied", "such as own");
-      assertThat(pair.run("--verify"))
-          .startsWith("0 ")
-          .contains("raw keys that the standby lacks, such as copied");
+      for (var flags :
+          List.of("--status", "--verify", "--cut-over --skip-verify --allow-unfenced")) {
+        assertThat(pair.run(flags))
+            .startsWith("1 ")
+            .contains("raw keys that the standby lacks, such as copied");
+      }
+      assertThat(
+              cairn(
+                  "replicate --status --to %s --keyspace own-%s"
+                      .formatted(to.pdAddresses(), isOfRelease03)))
+          .startsWith("1 raw keys are not copied; add --from");
+      pair.standby.raw().put("copied", "outdated");
+      assertThat(pair.run("--status")).startsWith("1 ");
+      pair.standby.raw().put("copied", "1");
+      pair.awaitHealthy();
+      pair.standby.raw().delete("copied");
       pair.stopReplicator();
       assertThat(pair.run("--cut-over --reverse --skip-verify"))
           .startsWith("1 ")
@@ -150,6 +163,16 @@ final class StandbyRawKeysTest {
       assertThat(pair.standby.raw().get("own")).contains("2");
       pair.replicate("--replace-raw-keys");
       await(() -> pairsWithExpiry(pair.standby).equals(pairsWithExpiry(pair.primary)));
+      assertThat(isWritable(pair.standby)).isFalse();
+    }
+  }
+
+  @Test
+  void aNewStandbysOwnRawKeysAreReplacedInOneRun() {
+    try (var pair = new StandbyPair(from, to, "new-own")) {
+      pair.standby.raw().put("own", "2");
+      pair.replicate("--replace-raw-keys");
+      await(() -> pair.standby.raw().get("own").isEmpty());
       assertThat(isWritable(pair.standby)).isFalse();
     }
   }
@@ -175,13 +198,24 @@ final class StandbyRawKeysTest {
       pair.put("long", "x".repeat(1_000));
       pair.primary.raw().put(likeAVersion, new byte[] {1});
       pair.primary.raw().put("z", "1");
+      var quota = "ctl quota %s --pd %s";
+      assertThat(cairn(quota.formatted("set --name app 1000", target.pdAddresses())))
+          .startsWith("0 ");
+      assertThat(pair.run(""))
+          .startsWith("1 ")
+          .contains("has the quota name/app, which the primary lacks");
+      assertThat(cairn(quota.formatted("set --name app 1000", source.pdAddresses())))
+          .startsWith("0 ");
       pair.replicate("");
       pair.awaitHealthy();
       assertThat(pair.run("--verify")).startsWith("0 1 keys are equal, and 2 raw keys");
       pair.stopReplicator();
       pair.primary.raw().delete("z");
+      assertThat(cairn(quota.formatted("delete --name app", source.pdAddresses())))
+          .startsWith("0 ");
       pair.replicate("");
       await(() -> pair.standby.raw().get("z").isEmpty());
+      assertThat(cairn("ctl quota --pd " + target.pdAddresses())).doesNotContain("app");
       assertThat(pair.run("--verify")).startsWith("0 1 keys are equal, and 1 raw keys");
 
       pair.primary.raw().deleteRange(Range.all());

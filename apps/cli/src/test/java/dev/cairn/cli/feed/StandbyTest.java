@@ -106,6 +106,10 @@ final class StandbyTest {
           .containsPattern(
               "cairn_standby_lag_seconds.*%s\"} (9|[1-9]\\d+)\\."
                   .formatted(identity(pair.standby)));
+      assertThat(pair.run("--verify")).startsWith("0 ");
+      pair.put("later", "1");
+      assertThat(pair.run("--verify"))
+          .startsWith("1 the standby lacks the primary's latest commits");
       long token = pair.primary.txn().timestamp();
       assertThat(pair.run("--cut-over --force")).startsWith("0 ");
       assertThat(pair.standby.txn().timestamp()).isGreaterThan(token);
@@ -257,12 +261,15 @@ final class StandbyTest {
               super.write(text, offset, length);
             }
           };
-      assertThat(cairn(pair.command + "--cut-over", output)).isEqualTo(1);
+      assertThat(cairn(pair.command + "--cut-over --allow-unfenced", output)).isEqualTo(1);
       assertThat(output.toString()).contains("the primary still has writers");
       assertThat(pair.run("--cut-over --reverse"))
           .startsWith("1 ")
           .contains("--reverse needs a fence");
-      assertThat(pair.run("--cut-over")).startsWith("0 ").contains("the old primary is not fenced");
+      assertThat(pair.run("--cut-over")).startsWith("1 ").contains("cannot fence the primary");
+      assertThat(pair.run("--cut-over --allow-unfenced"))
+          .startsWith("0 ")
+          .contains("the old primary is not fenced");
       pair.assertEqual();
     }
   }

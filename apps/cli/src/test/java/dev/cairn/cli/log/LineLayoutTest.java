@@ -6,10 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.Printable;
+import dev.cairn.base.bytes.Redaction;
 import dev.cairn.base.error.CairnException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -50,12 +53,14 @@ final class LineLayoutTest {
         .addKeyValue("key", key)
         .addKeyValue("range", new KeyRange(key, Key.EMPTY))
         .addKeyValue("region", 7)
+        .addKeyValue("steps", List.of(Optional.of(key)))
+        .addKeyValue("reason", new Redaction.UserText("key " + key))
         .setCause(new IllegalStateException("no record at " + Printable.marked(key.bytes())))
         .log("It broke");
     LogSetup.adjust("error", false);
     LogSetup.toStandardError("error");
     assertThat(Files.readString(file))
-        .contains("It broke key=? range=? region=7")
+        .contains("It broke key=? range=? region=7 steps=[Optional[?]] reason=?")
         .contains("IllegalStateException: no record at ?")
         .doesNotContain("alice")
         .doesNotContain("not important");

@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -67,5 +69,21 @@ final class LogRotationTest {
   void aFileThatCannotBeOpenedIsReported() {
     assertThatThrownBy(() -> LogSetup.toFile(dir, "info"))
         .hasMessageContaining("cannot be created");
+  }
+
+  @Test
+  void existingAndNewFilesArePrivate() throws IOException {
+    Files.write(file, new byte[2 << 20]);
+    for (var old : List.of(file, Files.createFile(dir.resolve("log.1")))) {
+      Files.setPosixFilePermissions(old, PosixFilePermissions.fromString("rw-r--r--"));
+    }
+    LogSetup.toFile(new LogFileConfig(file.toString(), 1, 0, 2), "info");
+    LoggerFactory.getLogger("test").info("after the rotation");
+    LogSetup.toStandardError("error");
+    for (var name : List.of("log", "log.1", "log.2")) {
+      assertThat(Files.getPosixFilePermissions(dir.resolve(name)))
+          .as(name)
+          .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    }
   }
 }

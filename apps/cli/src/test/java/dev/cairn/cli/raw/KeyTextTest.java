@@ -1,10 +1,14 @@
 package dev.cairn.cli.raw;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
+import dev.cairn.cli.terminal.Console;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +29,16 @@ final class KeyTextTest {
     assertThat(new KeyText(false).parse(text, "KEY")).isEqualTo(bytes);
     assertThat(new KeyText(true).parse(hex, "KEY")).isEqualTo(bytes);
     assertThat(new KeyText(true).format(bytes)).isEqualTo(hex);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 2, 3, 4})
+  void aLargeValueIsPrintedAsIfItWereFormattedWhole(int shift) {
+    var value = "a".repeat(shift) + "😀€é".repeat(KeyText.SLICE_BYTES / 2);
+    var out = new StringWriter();
+    var writer = new PrintWriter(out);
+    new KeyText(false).say("k\t", value.getBytes(UTF_8), new Console(writer, writer));
+    assertThat(out).hasToString("k\t" + value + System.lineSeparator());
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.Instant;
+import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -22,8 +23,29 @@ final class TimeArgumentTest {
                 "2026-03-01 08:30:00 -0500",
                 "2026-03-01 14:30:00",
                 "2026-03-01 14:30",
+                "2026/03/01 13:30:00.000 +00:00",
+                "[2026/03/01 13:30:00.000 +00:00]",
                 Long.toString(TSO)))
         .allSatisfy(text -> assertThat(TimeArgument.parse(text, BERLIN).tso()).isEqualTo(TSO));
+  }
+
+  @Test
+  void aPosixValueOfTzHasItsOwnSignAndRules() {
+    assertThat(readIn("UTC+2", "2026-07-01T12:00")).contains("12:00:00.000 -02:00");
+    assertThat(readIn("<+0530>-5:30", "2026-07-01T12:00")).contains("+05:30");
+    assertThat(readIn("CET-1CEST,M3.5.0,M10.5.0/3", "2026-03-29T01:59")).contains("+01:00");
+    assertThat(readIn("CET-1CEST,M3.5.0,M10.5.0/3", "2026-03-29T03:00")).contains("+02:00");
+    assertThat(readIn("AEST-10AEDT,M10.1.0,M4.1.0/3", "2026-01-10T12:00")).contains("+11:00");
+    assertThat(readIn("AEST-10AEDT,M10.1.0,M4.1.0/3", "2026-07-10T12:00")).contains("+10:00");
+    assertThat(readIn("Europe/Berlin", "2026-07-01T12:00")).contains("+02:00 (Europe/Berlin");
+    assertThatThrownBy(() -> readIn("CET-1CEST,M3.5.0,M10.5.0/3", "2026-10-25T02:30"))
+        .hasMessageContaining("occurs twice");
+    assertThatThrownBy(() -> readIn("CET-1CEST", "2026-07-01T12:00"))
+        .hasMessageContaining("cannot tell the offset");
+  }
+
+  private static String readIn(String tz, String local) {
+    return TimeArgument.ofLocal(local, LocalDateTime.parse(local), BERLIN, tz).describe();
   }
 
   @Test

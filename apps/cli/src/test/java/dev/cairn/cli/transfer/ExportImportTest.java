@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -111,7 +112,39 @@ final class ExportImportTest {
 
     var client = v2.cluster().client();
     assertThat(client.txn().snapshot().get("demo/bob")).contains("110");
-    assertThat(client.raw().scan(Range.prefix("0")).toList()).hasSize(10);
+    assertThat(client.raw().scan(Range.prefix("bench-k/")).toList()).hasSize(10);
+  }
+
+  @Test
+  void thePdBenchmarkRefusesARealCluster() {
+    assertThat(v1.run(1, "bench pd --regions 10 --stores 3 --duration 1s", ""))
+        .contains("already has a cluster");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"export --raw", "raw scan --json"})
+  void aCopyHasAllKeysWithTheirExactExpiry(String command) {
+    var lines =
+        IntStream.range(100, 250)
+            .mapToObj(i -> pair("copy/" + i, "v").replace("}", ",\"expires_at\":4000000" + i + "}"))
+            .collect(Collectors.joining());
+    v2.run(0, "import --raw --keyspace shop", lines);
+    assertThat(v2.text(command + " --keyspace shop --prefix copy/")).contains(lines);
+  }
+
+  @Test
+  void aPrefixDoesNotOverrideTheBounds() {
+    v1.cluster().client().raw().batchPut(Map.of("in/1", "v", "in/2", "v", "in0", "v"));
+    assertThat(v1.text("raw scan --json --prefix in/ --from in/2")).isEqualTo(pair("in/2", "v"));
+    assertThat(v1.text("raw scan --prefix in/ --from j")).isEmpty();
+  }
+
+  @Test
+  void theHeadersOfJoinedCsvFilesAreNotData() {
+    var file = "\ufeffsep=;\r\nkey;value\r\njoined/%d;v\r\n";
+    assertThat(v1.run(0, "import --raw", file.formatted(1) + file.formatted(2)))
+        .contains("warning: line 5 repeats the header", "2 pairs");
+    assertThat(v1.cluster().client().raw().batchGet("key", "sep=")).isEmpty();
   }
 
   @Test
@@ -168,6 +201,7 @@ final class ExportImportTest {
       var withTtl = new CommandRunner(cluster);
       var expired = "{\"key\":\"ttl/old\",\"value\":\"v\",\"expires_at\":1000000000}";
       assertThat(withTtl.run(0, "import", export + expired)).contains("3 pairs", "skipped 1");
+      assertThat(export).contains(withTtl.text("raw scan --json --prefix ttl/"));
       v2.run(0, "import --keyspace DEFAULT", withTtl.text("export --raw"));
     }
     var raw = v2.cluster().client().raw();
@@ -286,6 +320,10 @@ final class ExportImportTest {
             "line 1: expected CSV with the header",
             "key,value\na,\"1\n2\"\nb,1,2\n",
             "line 4: column 3",
+            "key,value\na,1\n,total\n",
+            "line 3: the key is empty",
+            "key,value\na,1\nvalue,key\n2,b\n",
+            "line 3: this header differs",
             "key,value\n\na,\"1\nb,2\n",
             "line 3: invalid CSV",
             "[\n" + pair("a", "1") + ",{\"key\":\"b\",\n\"value\":{}}]",

@@ -1,5 +1,6 @@
 package dev.cairn.cluster.cert;
 
+import dev.cairn.base.env.PrivateFiles;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.nio.channels.FileChannel;
@@ -46,7 +47,7 @@ record PemFiles(Path directory) {
   /// Atomic.
   void write(String name, String text) throws IOException {
     var file = directory.resolve(name).toAbsolutePath();
-    var parent = Files.createDirectories(Objects.requireNonNull(file.getParent()));
+    var parent = PrivateFiles.createDirectories(Objects.requireNonNull(file.getParent()));
     var temporary = Files.createTempFile(parent, null, null);
     Files.writeString(temporary, text, StandardOpenOption.SYNC);
     Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
@@ -94,7 +95,7 @@ record PemFiles(Path directory) {
 
   /// Two commands at once could otherwise leave the key of one with the certificate of the other.
   private void whileLocked(Change change) throws IOException {
-    Files.createDirectories(directory);
+    PrivateFiles.createDirectories(directory);
     synchronized (PemFiles.class) {
       try (var file =
               FileChannel.open(

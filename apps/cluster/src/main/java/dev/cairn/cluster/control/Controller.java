@@ -4,6 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.backup.cluster.BackupScheduleClient;
+import dev.cairn.backup.cluster.BackupScheduleClient.State;
 import dev.cairn.backup.cluster.ClusterLogFlush;
 import dev.cairn.backup.cluster.LogTaskAdmin;
 import dev.cairn.backup.schedule.BackupSchedule;
@@ -29,6 +30,7 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -85,21 +87,37 @@ public final class Controller implements AutoCloseable {
     if (seen.cluster().isKnown()) {
       new ScheduleSetting(topology.backup(), schedules()).review().ifPresent(findings::add);
     }
-    if (topology.encryption().masterKey() != null && hasUnencryptedBackups(seen.cluster())) {
-      findings.add(
-          Finding.ofBackup(
-              Finding.Kind.WARNING,
-              "the data is encrypted, but the scheduled backups are not encrypted; give them a new location and a key ('key-file', or 'key-secret' in Kubernetes), or add sse=aws:kms to an S3 URL"));
-    }
+    plaintextRefusal(settings, seen)
+        .ifPresent(text -> findings.add(Finding.ofBackup(Finding.Kind.REFUSAL, text)));
     return findings;
   }
 
-  private boolean hasUnencryptedBackups(ClusterState cluster) {
-    if (!topology.backup().isEmpty()) {
-      return !BackupSchedule.parse(topology.backup()).storage().isEncrypted();
+  private Optional<String> plaintextRefusal(ServerSettings settings, Observation seen) {
+    var stores = seen.wanted().stream().filter(Server::isStore).toList();
+    var refusing = stores.stream().filter(settings::willRefusePlaintext).toList();
+    if (refusing.isEmpty()) {
+      return Optional.empty();
     }
-    var current = cluster.isKnown() ? schedules().current() : null;
-    return current != null && !current.storage().isEncrypted();
+    var wanted = topology.backup().isEmpty() ? null : BackupSchedule.parse(topology.backup());
+    if (!seen.cluster().isKnown()) {
+      boolean isNew = stores.stream().noneMatch(settings::hasData);
+      return new PlaintextBackupCheck(isNew ? wanted : null, null, null).refusal(false);
+    }
+    var log = new LogTaskAdmin(connection().pd()).status();
+    var check =
+        new PlaintextBackupCheck(
+            schedules().compare(wanted).state() == State.EQUAL ? null : wanted,
+            schedules().current(),
+            log.hasTask() && log.getTask().getKeyFile().isEmpty()
+                ? log.getTask().getStorageUrl()
+                : null);
+    return check.refusal(
+        platform.hasOtherRelease() || refusing.stream().anyMatch(settings::allowedPlaintext));
+  }
+
+  /// See [ClusterLogFlush#beforeShutdown].
+  public Optional<String> flushLog() {
+    return ClusterLogFlush.beforeShutdown(connection(), SystemEnv.create().clock());
   }
 
   private BackupScheduleClient schedules() {

@@ -14,8 +14,7 @@ public record Finding(Kind kind, @Nullable Server server, String setting, String
     /// No server may be changed.
     REFUSAL,
     /// The change deletes something, as the topology explicitly asks.
-    DELETION,
-    WARNING
+    DELETION
   }
 
   static Finding ofBackup(Kind kind, String text) {

@@ -18,6 +18,10 @@ public interface Platform {
   /// The configuration file of a server that has data, as of the last [#inspect].
   Optional<String> installedConfig(Server server);
 
+  /// Whether the last [#inspect] has found a wanted server with another release than the wanted
+  /// one.
+  boolean hasOtherRelease();
+
   /// Does what can fail before a running server is stopped, such as checking its new configuration.
   void prepare(Server server);
 

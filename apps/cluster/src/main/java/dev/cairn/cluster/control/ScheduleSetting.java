@@ -1,6 +1,7 @@
 package dev.cairn.cluster.control;
 
 import dev.cairn.backup.cluster.BackupScheduleClient;
+import dev.cairn.backup.cluster.BackupScheduleClient.LogEnd;
 import dev.cairn.backup.cluster.BackupScheduleClient.State;
 import dev.cairn.backup.schedule.BackupSchedule;
 import dev.cairn.backup.schedule.BackupSchedule.Owner;
@@ -51,7 +52,8 @@ record ScheduleSetting(Map<String, String> keys, BackupScheduleClient client) {
   }
 
   private void remove() {
-    var _ = client.remove(Owner.TOPOLOGY, /* keepLog= */ false);
+    // The only warning is about a log that has ended, which the schedule's status has reported.
+    var _ = client.remove(Owner.TOPOLOGY, LogEnd.FLUSH_AND_STOP, _ -> {});
   }
 
   /// All servers are up to date and ready by now. So there is no warning about a store that is

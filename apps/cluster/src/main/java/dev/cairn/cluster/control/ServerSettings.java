@@ -35,6 +35,20 @@ record ServerSettings(Topology topology, Map<Server, Map<String, String>> instal
     return value(topology.settings(), server, key);
   }
 
+  /// Whether a store is to be encrypted, and is not allowed to write plaintext backups.
+  boolean willRefusePlaintext(Server store) {
+    return topology.encryption().masterKey() != null
+        && !after(store, PlaintextBackupCheck.SETTING).orElse("").equals("true");
+  }
+
+  /// Whether an installed store's settings let it write plaintext backups.
+  boolean allowedPlaintext(Server store) {
+    var method = before(store, Encryption.PREFIX + "data-encryption-method");
+    return hasData(store)
+        && (method.orElse(Encryption.PLAINTEXT).equals(Encryption.PLAINTEXT)
+            || before(store, PlaintextBackupCheck.SETTING).orElse("").equals("true"));
+  }
+
   private static Optional<String> value(
       Map<Server, Map<String, String>> all, Server server, String key) {
     return Optional.ofNullable(all.getOrDefault(server, Map.of()).get(key))

@@ -48,19 +48,18 @@ public final class HostChecks {
     return problems.stream().distinct().sorted(Comparator.comparing(Problem::severity)).toList();
   }
 
-  /// The refusals and warnings, each with its line.
+  /// The refusals, each with its line.
   public static List<Problem> locate(SshPlatform platform, List<Finding> findings) {
     var file = platform.file();
     return findings.stream()
-        .filter(finding -> finding.kind() != Finding.Kind.DELETION)
+        .filter(finding -> finding.kind() == Finding.Kind.REFUSAL)
         .map(finding -> {
           var server = finding.server();
           var location =
               server == null
                   ? file.locate("backup")
                   : file.lines().ofSetting(server, finding.setting());
-          return Problem.of(
-              finding.kind() == Finding.Kind.REFUSAL, location, HostText.escape(finding.text()));
+          return Problem.error(location, HostText.escape(finding.text()));
         })
         .toList();
   }

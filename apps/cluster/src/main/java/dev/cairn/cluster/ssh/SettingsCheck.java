@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 
 import com.google.common.base.Splitter;
 import dev.cairn.cluster.plan.Server;
+import dev.cairn.net.access.PlaintextCheck;
 import dev.cairn.tools.io.ErrorLine;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,14 +48,15 @@ final class SettingsCheck {
     for (var server : servers) {
       var settings = ownSettings(file, server);
       var online = platform.installedSettings(server).onlineChanges();
-      if (!settings.isEmpty() || !online.isEmpty() || server.isHttp()) {
+      var exposed = exposedHost(file, server);
+      if (!settings.isEmpty() || !online.isEmpty() || server.isHttp() || !exposed.isEmpty()) {
         // Stores that differ only in the plain values of their labels are judged alike.
         settings.replaceAll((key, value) ->
             key.startsWith("server.labels.") && value.matches("\"[A-Za-z0-9]+(-[A-Za-z0-9]+)*\"")
                 ? ""
                 : value);
         groups
-            .computeIfAbsent(server.command() + settings + online, _ -> new ArrayList<>())
+            .computeIfAbsent(server.command() + settings + online + exposed, _ -> new ArrayList<>())
             .add(server);
       }
     }
@@ -81,6 +83,17 @@ final class SettingsCheck {
               "the release does not run on this machine, so each server's settings are checked only before its start: "
                   + HostText.line(ErrorLine.of(e))));
     }
+  }
+
+  /// The host on which the server would listen in plaintext without the setting for that, which a
+  /// release may or may not accept. Otherwise empty.
+  private static String exposedHost(TopologyFile file, Server server) {
+    var host = file.listenHost(server);
+    return file.settings().tls()
+            || "true".equals(ownSettings(file, server).get(PlaintextCheck.SETTING))
+            || PlaintextCheck.isLoopback(host)
+        ? ""
+        : host;
   }
 
   private static SortedMap<String, String> ownSettings(TopologyFile file, Server server) {

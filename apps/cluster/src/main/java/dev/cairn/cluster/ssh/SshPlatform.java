@@ -95,7 +95,7 @@ public final class SshPlatform implements Platform, AutoCloseable {
     this.hosts = new SshHosts(file, mayChange, localEnvironment);
   }
 
-  /// Whether an inspection has found a wanted server with another release than the file's.
+  @Override
   public boolean hasOtherRelease() {
     return hasOtherRelease;
   }

@@ -122,6 +122,8 @@ do_supervise() {
   [[ $(<identity) != HTTP* ]] || command=http
   revision=$(<revision)
   use_revision "$revision"
+  # The launcher then kills a store that freezes. That of an earlier release ignores this.
+  export CAIRN_WATCHDOG=${CAIRN_WATCHDOG:-on}
   ulimit -n "$(ulimit -Hn)" || true
   set +e
   while [[ -e enabled ]]; do

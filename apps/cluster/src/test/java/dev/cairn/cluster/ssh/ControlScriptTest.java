@@ -133,6 +133,22 @@ final class ControlScriptTest {
   }
 
   @Test
+  void theWatchdogIsOnUnlessTheTopologyTurnsItOff() throws IOException {
+    ScriptHost.writeProgram(
+        root.resolve("releases/r/cairn"),
+        ScriptHost.SERVER.replace("echo start", "echo $CAIRN_WATCHDOG"));
+    Files.writeString(
+        host.install("STORE", "s1").resolve("revisions/1/environment"),
+        "export CAIRN_WATCHDOG=off\n");
+
+    host.succeed("start", "s0");
+    host.succeed("start", "s1");
+
+    host.awaitEvents("s0", "on");
+    host.awaitEvents("s1", "off");
+  }
+
+  @Test
   void aSecondStartLeavesTheRunningServerAlone() throws IOException {
     host.start("s0");
     var pid = Files.readString(store.resolve("pid"));

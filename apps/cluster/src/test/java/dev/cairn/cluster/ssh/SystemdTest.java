@@ -110,6 +110,36 @@ final class SystemdTest {
   }
 
   @Test
+  void theUnitOfAManualDeploymentRestartsAFrozenStore() throws IOException {
+    Files.copy(Path.of("../../cairn"), home.resolve("launcher"));
+    Files.copy(Path.of("../../deploy/systemd/cairn-store.service"), home.resolve("unit"));
+    Files.writeString(
+        home.resolve("java"),
+        """
+        #!/bin/bash
+        [[ $* =~ -Dcairn.watchdog=([^ ]+) ]] || exit 0
+        while echo >"${BASH_REMATCH[1]}"; do touch /var/lib/cairn/$$; sleep 0.2; done
+        """);
+    host.run(
+        """
+        mount -t tmpfs none /opt
+        mkdir -p -m 755 /var/tmp /opt/cairn /opt/cairn/lib
+        install -D /mnt/launcher /opt/cairn/cairn
+        install -D /mnt/java /opt/jdk/bin/java
+        install -D /dev/stdin /opt/jdk/release <<<'JAVA_VERSION="25"'
+        install -m 644 /mnt/unit /etc/systemd/system/cairn-store.service
+        systemctl set-environment JAVA_HOME=/opt/jdk CAIRN_AOT=off
+        systemctl start cairn-store
+        """);
+    var pid = host.run("systemctl show --value -p MainPID cairn-store");
+    ScriptHost.awaiting().until(() -> Files.exists(host.local("/var/lib/cairn/" + pid)));
+
+    host.run("kill -STOP " + pid);
+
+    ScriptHost.awaiting().until(() -> host.local("/var/lib/cairn").toFile().list().length == 2);
+  }
+
+  @Test
   void aUserWhoseServersWouldDieAtLogoutIsToldWhatToDo() throws IOException {
     useTopology("cairn", "/srv/cairn");
 

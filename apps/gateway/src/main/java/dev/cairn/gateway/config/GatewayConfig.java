@@ -21,6 +21,7 @@ public record GatewayConfig(
     @Default("168h") Duration retention,
     @Default("20000") int maxSeries,
     @Default("5000") int maxSeriesPerDevice,
+    Security security,
     Kept kept,
     Cairn cairn,
     Mqtt mqtt,
@@ -37,6 +38,9 @@ public record GatewayConfig(
   public static GatewayConfig of(ConfigSource file) {
     return ConfigBinder.bind(ConfigRecords.defaults(GatewayConfig.class), file);
   }
+
+  /// @param allowPlaintext whether to listen without TLS on an address other than loopback
+  public record Security(@Default("false") boolean allowPlaintext) {}
 
   /// The limits on the messages that gave no value, or not all of their values.
   public record Kept(@Default("256MiB") ByteSize maxSize, @Default("168h") Duration maxAge) {
@@ -78,6 +82,7 @@ public record GatewayConfig(
       @Default("cairn-gateway") String clientId,
       @Default("") String username,
       @Default("") String passwordPath,
+      @Default("false") boolean allowUnverifiedServer,
       @Default("64KiB") ByteSize maxPayload,
       TlsFiles tls) {
     public Mqtt {
@@ -96,6 +101,7 @@ public record GatewayConfig(
       @Default("server") Time time,
       @Default("") String username,
       @Default("") String passwordPath,
+      @Default("false") boolean allowUnverifiedServer,
       TlsFiles tls) {
     /// Which time a value gets.
     public enum Time {

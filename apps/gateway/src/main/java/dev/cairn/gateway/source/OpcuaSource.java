@@ -87,9 +87,6 @@ public final class OpcuaSource implements Connection {
     this.nodes = nodes;
     this.intake = intake;
     this.values = new OpcuaValues(config, nodes);
-    if (!config.passwordPath().isEmpty() && !config.tls().toConfig().isOn()) {
-      log.atWarn().log("the OPC UA password goes to a server that is not verified; set opcua.tls");
-    }
   }
 
   @Override

@@ -2,9 +2,11 @@ package dev.cairn.gateway.storage;
 
 import com.google.common.collect.Iterables;
 import com.google.common.hash.Hashing;
+import dev.cairn.base.bytes.Batches;
 import dev.cairn.client.KeyValue;
 import dev.cairn.client.Range;
 import dev.cairn.client.RawKv;
+import dev.cairn.client.routing.BatchGetParts;
 import dev.cairn.gateway.mapping.Reading;
 import dev.cairn.gateway.mapping.Series;
 import java.nio.charset.StandardCharsets;
@@ -16,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -77,7 +80,9 @@ public record DeviceStore(RawKv raw, String prefix) {
   }
 
   List<Reading> someReplayed() {
-    return raw.scan(Range.prefix(prefix + REPLAYED)).limit(REPLAYED_PER_READ).stream()
+    var pairs = raw.scan(Range.prefix(prefix + REPLAYED)).limit(REPLAYED_PER_READ).iterator();
+    return Iterables.getFirst(Batches.of(pairs, pair -> pair.value().length), List.<KeyValue>of())
+        .stream()
         .map(pair -> Records.decode(pair, Reading.class))
         .toList();
   }
@@ -93,14 +98,22 @@ public record DeviceStore(RawKv raw, String prefix) {
   }
 
   void readLatest(BiConsumer<String, Latest> action) {
-    for (var some : Iterables.partition(devices(), BATCH_KEYS)) {
-      var byKey = some.stream().collect(Collectors.toMap(this::latestKey, device -> device));
-      for (var pair :
-          raw.batchGet(
-              byKey.keySet().stream().map(key -> key.getBytes(StandardCharsets.UTF_8)).toList())) {
-        for (var latest : Records.decode(pair, Latest[].class)) {
-          action.accept(Objects.requireNonNull(byKey.get(pair.keyString())), latest);
-        }
+    getAll(
+        devices(),
+        this::latestKey,
+        (device, pair) ->
+            List.of(Records.decode(pair, Latest[].class))
+                .forEach(one -> action.accept(device, one)));
+  }
+
+  /// Passes on the pair of each item whose key exists.
+  <T> void getAll(Iterable<T> items, Function<T, String> toKey, BiConsumer<T, KeyValue> action) {
+    Function<T, byte[]> toBytes = item -> toKey.apply(item).getBytes(StandardCharsets.UTF_8);
+    for (var part :
+        BatchGetParts.of(items, some -> raw.batchGet(some.stream().map(toBytes).toList()))) {
+      var byKey = part.keys().stream().collect(Collectors.toMap(toKey, item -> item));
+      for (var pair : part.found()) {
+        action.accept(Objects.requireNonNull(byKey.get(pair.keyString())), pair);
       }
     }
   }

@@ -88,7 +88,8 @@ public record KeptStore(RawKv raw, String prefix) {
     raw.batchDelete(keys.toArray(String[]::new));
   }
 
-  static int size(KeptMessage kept) {
+  /// What a message counts with towards limits.
+  public static int size(KeptMessage kept) {
     return OVERHEAD_BYTES + kept.message().topic().length() + kept.message().payload().length;
   }
 

@@ -1,8 +1,5 @@
 package dev.cairn.gateway.storage;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import com.google.common.collect.Iterables;
 import dev.cairn.client.KeyValue;
 import dev.cairn.client.Range;
 import dev.cairn.gateway.mapping.Reading;
@@ -12,12 +9,9 @@ import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /// What OTLP adds to a [DeviceStore]: one raw value with the latest points of a device. Blocking;
 /// every write can be repeated.
@@ -26,7 +20,6 @@ import java.util.stream.Collectors;
 /// PREFIX "v1/" hash "/" device 0x00 "o"    [{"stream", "nanos", "values": [value, ...]}, ...]
 /// ```
 public record OtlpStore(DeviceStore store) {
-  private static final int BATCH_KEYS = 256;
 
   record Stored(long stream, long nanos, List<Reading.Value> values) {}
 
@@ -34,7 +27,7 @@ public record OtlpStore(DeviceStore store) {
   record ReadingKey(String device, long nanos, long id) {}
 
   void read(Consumer<DataPoint> action) {
-    getAll(
+    store.getAll(
         store.devices(),
         this::key,
         (device, pair) -> {
@@ -69,7 +62,7 @@ public record OtlpStore(DeviceStore store) {
   /// Passes the values of those readings that the history still has.
   void readHistory(
       Collection<ReadingKey> keys, BiConsumer<ReadingKey, List<Reading.Value>> action) {
-    getAll(
+    store.getAll(
         keys,
         key -> store.historyKey(key.device, key.nanos) + HexFormat.of().toHexDigits(key.id),
         (key, pair) -> action.accept(key, List.of(Records.decode(pair, Reading.Value[].class))));
@@ -89,17 +82,6 @@ public record OtlpStore(DeviceStore store) {
       }
     }
     return List.copyOf(byTime.values());
-  }
-
-  private <T> void getAll(
-      Iterable<T> items, Function<T, String> toKey, BiConsumer<T, KeyValue> action) {
-    for (var some : Iterables.partition(items, BATCH_KEYS)) {
-      var byKey = some.stream().collect(Collectors.toMap(toKey, item -> item));
-      var keys = byKey.keySet().stream().map(key -> key.getBytes(UTF_8)).toList();
-      for (var pair : store.raw().batchGet(keys)) {
-        action.accept(Objects.requireNonNull(byKey.get(pair.keyString())), pair);
-      }
-    }
   }
 
   private String key(String device) {

@@ -3,10 +3,10 @@ package dev.cairn.http.route;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.common.collect.Iterables;
 import com.google.common.hash.Hashing;
 import dev.cairn.base.bytes.Printable;
 import dev.cairn.client.KvTransaction;
+import dev.cairn.client.routing.BatchGetParts;
 import dev.cairn.http.wire.ApiError;
 import dev.cairn.http.wire.Fields;
 import dev.cairn.http.wire.Json;
@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
 /// Writes that take effect together if all conditions hold, as one serializable transaction. Single
 /// use.
 final class AtomicWrite {
-  /// Limits the values in memory at once.
-  private static final int CONDITIONS_PER_READ = 16;
 
   private final Call call;
 
@@ -99,10 +97,10 @@ final class AtomicWrite {
     if (guard != null && !LockRoutes.locks(call).manual(guard.name).guard(txn, guard.token)) {
       return new Receipt.Result(ApiError.LOCK_LOST, LockRoutes.LOST);
     }
-    for (var keys : Iterables.partition(conditions.keySet(), CONDITIONS_PER_READ)) {
+    for (var part : BatchGetParts.of(conditions.keySet(), txn::batchGet)) {
       var found = new TreeMap<byte[], byte[]>(Arrays::compareUnsigned);
-      txn.batchGet(keys).forEach(pair -> found.put(pair.key(), pair.value()));
-      for (byte[] key : keys) {
+      part.found().forEach(pair -> found.put(pair.key(), pair.value()));
+      for (byte[] key : part.keys()) {
         if (!Arrays.equals(
             found.get(key), conditions.getOrDefault(key, Optional.empty()).orElse(null))) {
           return new Receipt.Result(

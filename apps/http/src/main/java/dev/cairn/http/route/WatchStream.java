@@ -10,6 +10,7 @@ import dev.cairn.http.wire.ApiException;
 import dev.cairn.http.wire.Fields;
 import dev.cairn.http.wire.HttpConnection;
 import dev.cairn.http.wire.Json;
+import dev.cairn.http.wire.RequestMemory;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -19,7 +20,8 @@ import java.util.OptionalLong;
 /// last, so a slow caller takes no more memory than a fast one.
 ///
 /// @param checkCaller throws once the caller's credentials are no longer valid
-public record WatchStream(CairnClient client, HttpConnection connection, Runnable checkCaller) {
+public record WatchStream(
+    CairnClient client, HttpConnection connection, RequestMemory memory, Runnable checkCaller) {
   public static final String PATH = "/v1/watch";
   public static final List<String> PARAMETERS =
       List.of("keyspace", "prefix", "start", "end", "from", "snapshot");
@@ -42,9 +44,11 @@ public record WatchStream(CairnClient client, HttpConnection connection, Runnabl
         var first = watch.poll(Duration.ZERO);
         connection.sendEvent("start", start, Json.object().put("snapshot", hasSnapshot));
         for (var set = first; ; set = watch.poll(PROGRESS_INTERVAL)) {
+          memory.awaitEvent(set.map(WatchStream::bytes).orElse(0L));
           checkCaller.run();
           if (set.isPresent()) {
             connection.sendEvent("changes", id(watch, set.get().checkpoint()), toJson(set.get()));
+            memory.close();
           } else {
             connection.sendEvent(
                 "progress",
@@ -85,6 +89,13 @@ public record WatchStream(CairnClient client, HttpConnection connection, Runnabl
     return checkpoint.isPresent() ? checkpoint.getAsLong() + "@" + watch.source() : "";
   }
 
+  private static long bytes(ChangeSet set) {
+    return set.changes().stream()
+        .mapToLong(change ->
+            (long) change.key().length + change.value().map(value -> value.length).orElse(0))
+        .sum();
+  }
+
   private static ObjectNode toJson(ChangeSet set) {
     var event =
         Json.object()
@@ -93,10 +104,12 @@ public record WatchStream(CairnClient client, HttpConnection connection, Runnabl
             .put("complete", set.checkpoint().isPresent());
     var changes = event.putArray("changes");
     for (var change : set.changes()) {
-      changes
-          .addObject()
-          .<ObjectNode>set("key", Json.bytes(change.key()))
-          .set("value", Json.bytes(change.value().orElse(null)));
+      var entry = changes.addObject();
+      entry.set("key", Json.bytes(change.key()));
+      entry.set("value", Json.bytes(change.value().orElse(null)));
+      if (!set.isSnapshot()) {
+        entry.put("existed", change.oldValue().isPresent());
+      }
     }
     return event;
   }

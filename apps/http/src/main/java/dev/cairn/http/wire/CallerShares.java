@@ -19,15 +19,30 @@ public final class CallerShares {
 
   /// Throws [ApiException] if the caller would exceed its share. Otherwise [#release] must follow.
   public synchronized void acquire(String caller, long amount) {
-    long own = heldByCaller.getOrDefault(caller, 0L);
-    long left = Math.max(0, capacity - (held - own));
-    long share = left - left / 3;
-    if (own + amount > share) {
+    if (!fits(caller, amount)) {
       throw ApiError.UNAVAILABLE.because(
           "%s would exceed its share of this HTTP server, which is now %d %s; try again"
-              .formatted(caller.isEmpty() ? "the caller" : "'" + caller + "'", share, resource));
+              .formatted(
+                  caller.isEmpty() ? "the caller" : "'" + caller + "'", share(caller), resource));
     }
     add(caller, amount);
+  }
+
+  /// Waits until the amount fits the caller's share. [#release] must follow.
+  public synchronized void await(String caller, long amount) throws InterruptedException {
+    while (!fits(caller, amount)) {
+      wait();
+    }
+    add(caller, amount);
+  }
+
+  private boolean fits(String caller, long amount) {
+    return heldByCaller.getOrDefault(caller, 0L) + amount <= share(caller);
+  }
+
+  private long share(String caller) {
+    long left = Math.max(0, capacity - (held - heldByCaller.getOrDefault(caller, 0L)));
+    return left - left / 3;
   }
 
   public void release(String caller, long amount) {
@@ -39,5 +54,8 @@ public final class CallerShares {
     held += amount;
     heldByCaller.merge(caller, amount, Long::sum);
     heldByCaller.remove(caller, 0L);
+    if (amount < 0) {
+      notifyAll();
+    }
   }
 }

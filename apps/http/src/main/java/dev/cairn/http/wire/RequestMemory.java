@@ -41,6 +41,17 @@ public final class RequestMemory implements AutoCloseable {
     used += bytes;
   }
 
+  /// Counts the one event that a watch sends at a time, until [#close]. It waits for its turn,
+  /// because a refusal would end the watch.
+  public void awaitEvent(long bytes) throws InterruptedException {
+    close();
+    long counted = Math.min(bytes, bytesMax);
+    if (counted > RESERVE_BYTES) {
+      shares.await(caller, beyondReserve(counted));
+    }
+    used = counted;
+  }
+
   /// Runs a write and counts its result. That cannot be refused any more, so it may exceed the
   /// caller's share. Further such writes then throw [ApiException] before they run.
   public byte[] reserveResultOf(Supplier<byte[]> write) {

@@ -4,6 +4,7 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.memory.MemoryEngine;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.engine.replicated.Region;
@@ -33,7 +34,6 @@ import java.util.TreeSet;
 public final class InvariantMonitor {
   private final SimulatedCluster cluster;
   private final PdInvariantMonitor pdMonitor;
-  private final ReplicaComparison replicas;
   private final Map<Long, TreeMap<Long, Long>> leaders = new TreeMap<>();
   private final Map<Long, TreeMap<Long, Applied>> applied = new TreeMap<>();
 
@@ -58,7 +58,6 @@ public final class InvariantMonitor {
   InvariantMonitor(SimulatedCluster cluster) {
     this.cluster = cluster;
     this.pdMonitor = new PdInvariantMonitor(cluster);
-    this.replicas = new ReplicaComparison(cluster);
   }
 
   /// Called when PD sends a command.
@@ -189,8 +188,7 @@ public final class InvariantMonitor {
       return;
     }
     var observed =
-        new Applied(
-            at.term(), replicas.digest(node.memory(), state.region()), node.machine().name());
+        new Applied(at.term(), digest(node.memory(), state.region()), node.machine().name());
     var known =
         applied.computeIfAbsent(region, _ -> new TreeMap<>()).putIfAbsent(at.index(), observed);
     if (known == null) {
@@ -227,7 +225,7 @@ public final class InvariantMonitor {
           checksums
               .computeIfAbsent(region, _ -> new TreeMap<>())
               .putIfAbsent(checksum.at().index(), checksum);
-      if (known != null && !replicas.agree(region, known, checksum)) {
+      if (known != null && !known.equals(checksum)) {
         cluster.reportViolation(
             "replicas have equal checksums",
             "region %d has %s on %s, %s elsewhere"
@@ -279,8 +277,7 @@ public final class InvariantMonitor {
       var node = cluster.nodeOf(peer.store());
       var store = node == null ? null : node.store();
       if (store == null
-          || store.inspection().checksums(region.id()).stream()
-              .noneMatch(one -> replicas.agree(region.id(), newest, one))) {
+          || store.inspection().checksums(region.id()).stream().noneMatch(newest::equals)) {
         return false;
       }
     }
@@ -389,5 +386,14 @@ public final class InvariantMonitor {
       cluster.reportViolation(
           "every key belongs to one Region", source + ": gap or overlap in " + ranges);
     }
+  }
+
+  /// A digest of a replica's Region and data.
+  private static long digest(MemoryEngine engine, Region region) {
+    long digest = region.hashCode();
+    for (var family : List.of(ColumnFamily.DEFAULT, ColumnFamily.LOCK, ColumnFamily.WRITE)) {
+      digest = digest * 31 + engine.digest(family, DataKeys.encode(region.range()));
+    }
+    return digest;
   }
 }

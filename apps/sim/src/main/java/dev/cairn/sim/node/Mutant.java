@@ -73,7 +73,9 @@ public enum Mutant {
   LOG_IGNORES_BREAKS("the log backup ignores the breaks in history"),
   READS_NOT_VALIDATED("serializable transactions validate no reads, which allows write skew"),
   RANGES_NOT_VALIDATED("only the keys that a scan has found are validated, which allows phantoms"),
-  SHED_BUT_APPLIED("a store runs a prewrite that it has refused as overload", true);
+  SHED_BUT_APPLIED("a store runs a prewrite that it has refused as overload", true),
+  CLEANUP_UNCHECKED(
+      "an older client's cleanup rolls back an async commit that has succeeded", true);
 
   private final String description;
   private final boolean needsTransactions;

@@ -17,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -105,13 +104,6 @@ public final class SimBreaks {
   /// The prefix of those keys that may be destroyed.
   public String destroyablePrefix() {
     return prefix + "d";
-  }
-
-  /// The stored keys in which replicas may differ, because a destruction bypasses Raft.
-  Optional<KeyRange> destroyable() {
-    return destroys
-        ? Optional.of(storedRange(destroyablePrefix(), destroyablePrefix() + "~"))
-        : Optional.empty();
   }
 
   /// The stored form of a range of transactional keys.

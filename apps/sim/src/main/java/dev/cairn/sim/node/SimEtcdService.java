@@ -13,6 +13,7 @@ import dev.cairn.pd.metadata.kv.MetaStore;
 import dev.cairn.pd.metadata.kv.MetaView;
 import dev.cairn.pd.metadata.member.Membership;
 import dev.cairn.pd.metadata.raft.LeaderTerm;
+import dev.cairn.pd.service.etcd.EtcdQuota;
 import dev.cairn.pd.service.etcd.EtcdStore;
 import dev.cairn.pd.service.etcd.WatchSink;
 import dev.cairn.pd.service.etcd.WatchStream;
@@ -43,7 +44,8 @@ public record SimEtcdService(EtcdStore service, Loop loop, boolean ignoresStartR
     var clock = mutant == Mutant.ETCD_LEASE_SHORT ? new FastClock(env.clock()) : env.clock();
     var header = EtcdServices.header(membership, leaderTerm.term());
     var dependencies =
-        new EtcdStore.Dependencies(clock, env.random(), loop, header, leaderTerm::hasLease);
+        new EtcdStore.Dependencies(
+            clock, env.random(), loop, header, leaderTerm::hasLease, EtcdQuota.SPACE_BYTES_MAX);
     var meta = mutant == Mutant.ETCD_BEFORE_QUORUM ? new EarlyAckMetaStore(leaderTerm) : leaderTerm;
     boolean ignoresStartRevision = mutant == Mutant.WATCH_FORGETS;
     try {
@@ -59,7 +61,8 @@ public record SimEtcdService(EtcdStore service, Loop loop, boolean ignoresStartR
   static SimEtcdService ofFollower(Env env, MetaView view, Loop loop) {
     var header = ResponseHeader.getDefaultInstance();
     var dependencies =
-        new EtcdStore.Dependencies(env.clock(), env.random(), loop, header, () -> true);
+        new EtcdStore.Dependencies(
+            env.clock(), env.random(), loop, header, () -> true, EtcdQuota.SPACE_BYTES_MAX);
     return new SimEtcdService(
         new EtcdStore(new ReadOnlyMetaStore(view), dependencies, _ -> {}), loop, false);
   }

@@ -118,6 +118,7 @@ final class SimTransport implements Transport {
       case GroupMessage.OfRaft raft -> raft.message().getClass().getSimpleName();
       case GroupMessage.Removed _ -> "Removed";
       case GroupMessage.EntryFiles _ -> "EntryFiles";
+      case GroupMessage.DestroyRange _ -> "DestroyRange";
       case GroupMessage.Merged _ -> "Merged";
       case GroupMessage.Hibernate rest -> "Rest " + rest.kind();
       case GroupMessage.StoreAlive _ -> "Alive";

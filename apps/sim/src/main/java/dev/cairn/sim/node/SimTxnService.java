@@ -19,13 +19,17 @@ import dev.cairn.mvcc.concurrency.WaiterManager;
 import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.replica.ReplicaReadLockChecker;
 import dev.cairn.mvcc.resolved.ResolvedTsAdvancer;
+import dev.cairn.net.txn.RequestSources;
+import dev.cairn.server.admission.MemoryAdmission;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.admission.StoreAdmission;
 import dev.cairn.server.grpc.TikvService;
-import dev.cairn.server.handler.AdmittedHandler;
+import dev.cairn.server.handler.MeteredHandler;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.RequestHandler;
 import dev.cairn.server.handler.Rpc;
+import dev.cairn.server.txn.RegionLeaders;
+import dev.cairn.server.txn.TxnDecider;
 import dev.cairn.server.txn.TxnRpcs;
 import dev.cairn.server.txn.TxnRules;
 import dev.cairn.store.Store;
@@ -35,9 +39,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import kvproto.kvrpcpb.CleanupRequest;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.GetRequest;
 import kvproto.kvrpcpb.IsolationLevel;
+import kvproto.kvrpcpb.ResolveLockRequest;
 import kvproto.kvrpcpb.ScanRequest;
 
 /// A store's transaction service: the production request handlers without gRPC. Each request gets
@@ -76,6 +82,7 @@ public final class SimTxnService {
       Env env,
       Loop timers,
       SimPdClient pd,
+      RegionLeaders leaders,
       Mutant mutant,
       StoreAdmission storeAdmission,
       Consumer<Throwable> onFatal) {
@@ -104,15 +111,22 @@ public final class SimTxnService {
                 WaiterManager.DeadlockListener.NONE,
                 timestamps));
     this.maxTsLimit = new MaxTsLimit(clock, pd::timestamp);
-    var admission = new MemoryQuota("requests under way", IN_FLIGHT_BYTES_MAX, clock);
+    var admission = newMemoryAdmission(timers);
     var rpcs =
         new TxnRpcs(
             new ReadExecutor(regions, pool, pool, new QueueLoad(clock, THREADS), admission, clock),
             new TxnRpcs.Dependencies(
-                transactions, readerLocks, pool, maxTsLimit, () -> FormatLevel.SUPPORTED),
+                transactions,
+                readerLocks,
+                pool,
+                maxTsLimit,
+                () -> FormatLevel.SUPPORTED,
+                new TxnDecider(leaders, env.loops(), RawFormat.V1)),
             new TxnRules(RawFormat.V1, KEY_BYTES_MAX, RESPONSE_BYTES_MAX));
-    TxnRpcs.ROWS.forEach(
-        rpc -> handlers.put(rpc.method().getInputType(), handler(rpc.bind(rpcs), storeAdmission)));
+    var metering = new MeteredHandler.Dependencies(kv, admission, () -> timers::execute);
+    TxnRpcs.ROWS.forEach(rpc ->
+        handlers.put(
+            rpc.method().getInputType(), handler(rpc.bind(rpcs), metering, storeAdmission)));
     if (mutant != Mutant.GUARD_NOT_ASKED) {
       store.setReadGuard(new ReplicaReadLockChecker(readerLocks));
     }
@@ -131,9 +145,18 @@ public final class SimTxnService {
         .start();
   }
 
+  private MemoryAdmission newMemoryAdmission(Loop timers) {
+    return new MemoryAdmission(
+        new MemoryQuota("requests under way", IN_FLIGHT_BYTES_MAX, clock),
+        new MemoryQuota("responses", IN_FLIGHT_BYTES_MAX, clock),
+        RESPONSE_BYTES_MAX,
+        timers::schedule);
+  }
+
   private <Q extends Message, R extends Message> RequestHandler<Q, R> handler(
-      Rpc.Bound<Q, R> bound, StoreAdmission admission) {
-    var admitted = AdmittedHandler.of(bound, admission, TikvService.emptyResponse(bound.rpc()));
+      Rpc.Bound<Q, R> bound, MeteredHandler.Dependencies metering, StoreAdmission admission) {
+    var admitted =
+        MeteredHandler.of(bound, metering, admission, TikvService.emptyResponse(bound.rpc()));
     return mutant == Mutant.SHED_BUT_APPLIED
         ? new ShedButAppliedMutant<>(admitted, bound.handler())
         : admitted;
@@ -170,6 +193,10 @@ public final class SimTxnService {
           case GetRequest get -> get.toBuilder().setContext(withMutant(get.getContext())).build();
           case ScanRequest scan ->
               scan.toBuilder().setContext(withMutant(scan.getContext())).build();
+          case CleanupRequest cleanup when mutant == Mutant.CLEANUP_UNCHECKED ->
+              cleanup.toBuilder().setContext(asVerified(cleanup.getContext())).build();
+          case ResolveLockRequest resolve when mutant == Mutant.CLEANUP_UNCHECKED ->
+              resolve.toBuilder().setContext(asVerified(resolve.getContext())).build();
           default -> (Message) request;
         };
     @SuppressWarnings("unchecked") // the handler is found by the type of its request
@@ -178,6 +205,10 @@ public final class SimTxnService {
       throw new IllegalArgumentException("unsupported request type: " + request.getClass());
     }
     new Stages(clock).during(() -> handler.handle(message, callback::accept));
+  }
+
+  private static Context asVerified(Context context) {
+    return context.toBuilder().setRequestSource(RequestSources.VERIFIED).build();
   }
 
   /// Implements [Mutant#LOCK_SKIPPED] by downgrading the read to read committed.

@@ -277,6 +277,7 @@ public final class StoreNode implements RaftEndpoint {
                 env,
                 net,
                 pdClient,
+                new SimRegionLeaders(cluster, current.process.machine(), pdClient),
                 cluster.mutant(),
                 admission(kv).admission(),
                 this::onFatal);
@@ -313,6 +314,7 @@ public final class StoreNode implements RaftEndpoint {
                         locks,
                         txn.maxTsLimit(),
                         Objects.requireNonNull(current.breaks).gateway(),
+                        _ -> null,
                         RawFormat.V1,
                         env.clock(),
                         limits,

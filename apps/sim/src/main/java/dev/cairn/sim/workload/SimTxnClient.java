@@ -25,6 +25,10 @@ final class SimTxnClient {
   private final long lockTtlNanos;
 
   SimTxnClient(Workload.Client client) {
+    this(client, new SimTxnCluster(client, client.cluster().mutant() == Mutant.COMMIT_TOO_EARLY));
+  }
+
+  SimTxnClient(Workload.Client client, SimTxnCluster cluster) {
     var random = client.random();
     var config =
         randomConfig(
@@ -33,10 +37,7 @@ final class SimTxnClient {
             Duration.ofMillis(random.logUniform(300, 3_000)));
     this.lockTtlNanos = config.lockTtl().toNanos();
     var env = Objects.requireNonNull(client.machine().process()).env();
-    boolean commitsTooEarly = client.cluster().mutant() == Mutant.COMMIT_TOO_EARLY;
-    this.transactions =
-        new TxnClient(
-            new SimTxnCluster(client, commitsTooEarly), env.clock(), env.random(), config);
+    this.transactions = new TxnClient(cluster, env.clock(), env.random(), config);
   }
 
   /// The public API for a client. Its timeout is short, so that commits end undetermined often.

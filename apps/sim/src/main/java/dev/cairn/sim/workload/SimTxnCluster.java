@@ -41,6 +41,7 @@ final class SimTxnCluster implements TxnCluster {
 
   private final Workload.Client client;
   private long stalledUntil;
+  private boolean dropsBackgroundTasks;
   private final boolean commitsTooEarly;
   private final Set<Long> committedEarly = new TreeSet<>();
   private final ReplicaReadRouter replicaRouter;
@@ -245,7 +246,14 @@ final class SimTxnCluster implements TxnCluster {
 
   @Override
   public void later(Runnable task) {
-    spawn(task);
+    if (!dropsBackgroundTasks) {
+      spawn(task);
+    }
+  }
+
+  /// Makes the client leave its locks behind, as if its process ended after each commit.
+  void dropBackgroundTasks() {
+    dropsBackgroundTasks = true;
   }
 
   @Override

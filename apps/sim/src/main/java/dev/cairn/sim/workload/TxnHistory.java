@@ -20,6 +20,7 @@ final class TxnHistory {
   private final List<ListTransaction> lists = new ArrayList<>();
   private final List<ListTransaction> serializableLists = new ArrayList<>();
   private final List<LockLossChecker.LockLoss> lockLosses = new ArrayList<>();
+  private final List<Anomaly> olderClientAnomalies = new ArrayList<>();
   private final AtomicInteger numbers = new AtomicInteger();
 
   TxnBankWorkload newBankWorkload(Workload.Client client) {
@@ -35,6 +36,10 @@ final class TxnHistory {
   TxnListAppendWorkload newListWorkload(Workload.Client client, boolean pessimistic) {
     return new TxnListAppendWorkload(
         client, pessimistic, pessimistic ? serializableLists : lists, lockLosses, numbers);
+  }
+
+  OlderClientWorkload newOlderClientWorkload(Workload.Client client) {
+    return new OlderClientWorkload(client, balanceReads, olderClientAnomalies);
   }
 
   SerializableWorkload newSerializableWorkload(Workload.Client client) {
@@ -56,6 +61,7 @@ final class TxnHistory {
   Optional<Anomaly> findAnomaly(boolean isGraceful) {
     return Stream.<Optional<Anomaly>>of(
             BankChecker.findAnomaly(balanceReads, TxnBankWorkload.TOTAL),
+            olderClientAnomalies.stream().findFirst(),
             LockLossChecker.findAnomaly(isGraceful ? lockLosses : List.of()),
             CycleChecker.findAnomaly(lists, IsolationModel.SNAPSHOT_ISOLATION),
             CycleChecker.findAnomaly(serializableLists, IsolationModel.STRICT_SERIALIZABLE))

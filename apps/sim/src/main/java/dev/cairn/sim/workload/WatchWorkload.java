@@ -138,7 +138,7 @@ final class WatchWorkload {
     for (var change : set.changes()) {
       var key = change.keyString();
       check(
-          change.oldValueString().orElse("").equals(state.getOrDefault(key, "")),
+          change.oldValueString().equals(Optional.ofNullable(state.get(key))),
           () ->
               "the old value of "
                   + change

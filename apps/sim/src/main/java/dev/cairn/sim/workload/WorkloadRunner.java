@@ -181,6 +181,14 @@ public final class WorkloadRunner {
     startHotKey(think, /* isSerializable= */ false);
     var last = cluster.clients().getLast();
     spawn(Objects.requireNonNull(last.process()), new BurstWorkload(client(last, think)));
+    startOlderClient(think);
+  }
+
+  private void startOlderClient(long think) {
+    var machine = cluster.clients().getLast();
+    spawn(
+        Objects.requireNonNull(machine.process()),
+        histories.transactional().newOlderClientWorkload(client(machine, think)));
   }
 
   private void startAborts(long think) {
@@ -196,6 +204,7 @@ public final class WorkloadRunner {
           Objects.requireNonNull(machine.process()),
           new AbortWorkload(client(machine, think / 4), checker));
     }
+    startOlderClient(think);
   }
 
   private void startSerializable(long think) {
@@ -206,6 +215,7 @@ public final class WorkloadRunner {
     }
     startGc(think);
     startHotKey(think, /* isSerializable= */ true);
+    startOlderClient(think);
   }
 
   private void startHotKey(long think, boolean isSerializable) {

@@ -26,6 +26,7 @@ enum Detector {
   OPERATOR_ENDS("every operator ends"),
   BANK("the bank total is constant and no balance is negative"),
   APPEND_ORDER("reads agree on the order of appends"),
+  OLDER_CLIENT("an older client reads every acknowledged commit, whole"),
   NO_CYCLE("transactions have no dependency cycle"),
   NO_ABORTED_READ("no aborted reads"),
   REPORTED_EFFECT("a call under overload has the effect that it reports"),
@@ -119,6 +120,7 @@ enum Detector {
       case BREAK_ENDS_EARLY -> EnumSet.of(BREAK_NOTICED, BREAK_REAL);
       case LOCK_NOT_GUARDED -> EnumSet.of(LOCK_EXCLUSIVE);
       case SHED_BUT_APPLIED -> EnumSet.of(REPORTED_EFFECT);
+      case CLEANUP_UNCHECKED -> EnumSet.of(OLDER_CLIENT);
       case RECEIPT_LOST -> EnumSet.of(RECEIPT);
       case READS_UNCHECKED -> EnumSet.of(COUNTER);
     };

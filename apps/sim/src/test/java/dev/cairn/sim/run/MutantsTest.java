@@ -43,7 +43,8 @@ final class MutantsTest {
           Mutant.APPLIED_AHEAD_OF_DATA,
           Mutant.MERGE_WITHOUT_TAIL,
           Mutant.PENDING_HIDDEN,
-          Mutant.LOCK_SKIPPED);
+          Mutant.LOCK_SKIPPED,
+          Mutant.CLEANUP_UNCHECKED);
 
   /// The number of seeds, from seed 1, within which a mutant must be detected, and the faults that
   /// expose it. If few seeds detect a mutant, change its scenario or add an invariant.
@@ -93,7 +94,8 @@ final class MutantsTest {
       case LOCKS_LEFT_BEHIND -> new Bound(30, Set.of(FaultKind.TRANSFER));
       case PAST_FORGOTTEN ->
           new Bound(30, Set.of(FaultKind.KILL, FaultKind.PAUSE, FaultKind.RESTART));
-      case RECORDS_MISSED, LOCKS_MISSED, SHED_BUT_APPLIED -> new Bound(30, Set.of());
+      case RECORDS_MISSED, LOCKS_MISSED, SHED_BUT_APPLIED, CLEANUP_UNCHECKED ->
+          new Bound(30, Set.of());
       case FLUSH_ANSWERS_EARLY, CHECKPOINT_AHEAD_OF_DATA -> new Bound(20, Set.of());
       case NO_INITIAL_SCAN -> new Bound(20, Set.of(FaultKind.TRANSFER, FaultKind.KILL));
       case SAGA_NOT_FENCED, EARLY_CANCEL_FORGOTTEN, SAGA_WITHOUT_BARRIER -> new Bound(5, Set.of());
@@ -121,6 +123,7 @@ final class MutantsTest {
           UNDETERMINED_AS_STALE,
           FLUSH_ANSWERS_EARLY,
           FEED_RESOLVED_EARLY,
+          CLEANUP_UNCHECKED,
           CHECKPOINT_AHEAD_OF_DATA ->
           2;
       case PROMISE_ASSUMED, TSO_RESET, NEVER_WAKES, TRANSFER_WAITS_FOR_LEADER, ROLLBACK_LOST -> 3;

@@ -14,6 +14,7 @@ import dev.cairn.client.txn.CommitOutcome;
 import dev.cairn.client.txn.Transaction;
 import dev.cairn.client.txn.TxnClient;
 import dev.cairn.net.placement.PdClient;
+import dev.cairn.tools.bench.keys.BenchmarkKeys;
 import dev.cairn.tools.check.ParallelRunner;
 import java.util.ArrayList;
 import java.util.List;
@@ -156,14 +157,9 @@ final class KeyValueWorkload {
     }
   }
 
-  /// Deletes the transactional keys of all workloads, with their versions. Does nothing if there
-  /// are none, because a range tombstone would slow later reads.
+  /// Deletes the transactional keys of all workloads.
   static void clear(TxnBenchmark.Clients clients) {
-    var txn = clients.txn();
-    var prefix = clients.keyspace().txn().toWire(TXN);
-    if (!txn.begin().scan(prefix, PrefixRange.end(prefix), 1).isEmpty()) {
-      txn.deleteRange(prefix, PrefixRange.end(prefix));
-    }
+    BenchmarkKeys.delete(clients.txn(), clients.keyspace().txn().toWire(TXN));
   }
 
   void putRaw() {

@@ -1,5 +1,7 @@
 package dev.cairn.tools.bench;
 
+import dev.cairn.base.error.CairnException;
+import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.placement.PdClient;
@@ -40,9 +42,14 @@ public final class PdWorkload implements AutoCloseable {
     }
   }
 
-  /// Bootstraps the cluster and waits until PD knows all Regions.
+  /// Bootstraps the cluster and waits until PD knows all Regions. Throws if PD has a cluster
+  /// already, whose Regions the simulated ones would replace.
   public void bootstrap() {
-    PdClient.await(cluster.pd().bootstrap(regions.store(1), regions.bootstrapRegion()));
+    if (!PdClient.await(cluster.pd().bootstrap(regions.store(1), regions.bootstrapRegion()))) {
+      throw new CairnException(
+          ErrorCode.REQUEST_FAILED,
+          "this PD already has a cluster, which simulated stores would damage; start a new PD without stores");
+    }
     var known = stores.stream().map(FakeStore::join).toList();
     every(
         STORE_HEARTBEAT_MILLIS / stores.size(),

@@ -1,13 +1,19 @@
 package dev.cairn.tools.bench;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.SplittableRandom;
 
-/// The keys, values and operation mix of a raw benchmark. Keys are zero-padded numbers and values
-/// are random bytes.
+/// The keys, values and operation mix of a raw benchmark. Keys are [#PREFIX] and a zero-padded
+/// number, and values are random bytes.
 ///
-/// @param keySize bytes per key; must fit the largest number
+/// @param keySize bytes per key; must fit the prefix and the largest number
 /// @param getPercent the percentage of gets; the rest are puts
 public record RawWorkloadSpec(int keys, int keySize, int valueSize, int getPercent) {
+  /// The prefix of all keys. It leaves room for 100 million keys of 16 bytes.
+  public static final String PREFIX = "bench-k/";
+
+  private static final byte[] PREFIX_BYTES = PREFIX.getBytes(StandardCharsets.US_ASCII);
   private static final int VALUES_MIN = 64;
   private static final int VALUES_MAX = 16_384;
   private static final int VALUES_BYTES = 16 << 20;
@@ -17,8 +23,8 @@ public record RawWorkloadSpec(int keys, int keySize, int valueSize, int getPerce
     require(getPercent >= 0 && getPercent <= 100, "--gets must be between 0 and 100");
     require(valueSize >= 0, "--value-size must not be negative");
     require(
-        Integer.toString(keys - 1).length() <= keySize,
-        "--key-size " + keySize + " is too short for " + keys + " keys");
+        PREFIX.length() + Integer.toString(keys - 1).length() <= keySize,
+        "--key-size " + keySize + " is too short for " + keys + " keys with the prefix " + PREFIX);
   }
 
   private static void require(boolean condition, String message) {
@@ -29,9 +35,9 @@ public record RawWorkloadSpec(int keys, int keySize, int valueSize, int getPerce
 
   /// The key with this number, from 0.
   public byte[] key(int number) {
-    var key = new byte[keySize];
+    var key = Arrays.copyOf(PREFIX_BYTES, keySize);
     int rest = number;
-    for (int at = keySize - 1; at >= 0; at--) {
+    for (int at = keySize - 1; at >= PREFIX_BYTES.length; at--) {
       key[at] = (byte) ('0' + rest % 10);
       rest /= 10;
     }

@@ -1,5 +1,6 @@
 package dev.cairn.tools.bench;
 
+import com.google.common.base.CharMatcher;
 import dev.cairn.client.internal.LeaderRoutes;
 import dev.cairn.client.internal.RegionRoute;
 import kvproto.errorpb.Error;
@@ -10,6 +11,9 @@ import org.jspecify.annotations.Nullable;
 final class RegionErrorHandler {
   /// Starts the name of an error that a retry does not cure.
   static final String REFUSED = "refused: ";
+
+  /// Without their numbers, all reasons of one kind have the same name.
+  private static final CharMatcher DIGITS = CharMatcher.inRange('0', '9');
 
   private RegionErrorHandler() {}
 
@@ -29,7 +33,8 @@ final class RegionErrorHandler {
     }
     if (regionError.hasServerIsBusy()) {
       // Most responses of an overloaded store, for which reflection is too slow.
-      return "server_is_busy";
+      return "server_is_busy: "
+          + DIGITS.collapseFrom(regionError.getServerIsBusy().getReason(), 'N');
     }
     for (var field : regionError.getAllFields().keySet()) {
       if (!field.getName().equals("message")) {

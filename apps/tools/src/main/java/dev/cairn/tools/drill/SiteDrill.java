@@ -100,8 +100,10 @@ public record SiteDrill(
 
   private static boolean takesWrites(CairnClient cluster) {
     try {
-      cluster.txn().execute(transaction -> transaction.put("probe/txn", "1"));
-      cluster.raw().put("probe/raw", "1");
+      cluster
+          .txn()
+          .execute(transaction -> transaction.put(DrillWorkload.PREFIX + "probe/txn", "1"));
+      cluster.raw().put(DrillWorkload.PREFIX + "probe/raw", "1");
       return true;
     } catch (RejectedException _) {
       return false;

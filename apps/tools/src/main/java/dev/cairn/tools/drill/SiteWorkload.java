@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 /// The clients of `site-down`. Each writes new keys, whose values equal them, and records the
 /// outcome.
 final class SiteWorkload implements AutoCloseable {
-  private static final String PREFIX = "site/";
+  private static final String PREFIX = DrillWorkload.PREFIX + "site/";
   private static final int WRITERS_PER_KIND = 4;
   private static final Duration PAUSE = Duration.ofMillis(10);
 

@@ -1,6 +1,7 @@
 package dev.cairn.tools.io;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
@@ -15,12 +16,19 @@ import dev.cairn.net.pdapi.RegionResponse;
 import dev.cairn.net.pdapi.ReplicationResponse;
 import dev.cairn.net.pdapi.StoreResponse;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandler;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpResponse.BodySubscribers;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +75,49 @@ public final class PdHttpClient {
     return get(path, RegionResponse.Listing.class).regions();
   }
 
+  /// Passes on the Regions of such a route as they arrive, since all may not fit in memory.
+  public void forEachRegion(String path, Consumer<JsonNode> action) {
+    try (var parser = Json.MAPPER.createParser(open(path))) {
+      while (parser.nextToken() != JsonToken.START_ARRAY
+          || !"regions".equals(parser.currentName())) {
+        if (!parser.hasCurrentToken()) {
+          throw new IOException("it has no list of Regions");
+        }
+      }
+      while (parser.nextToken() == JsonToken.START_OBJECT) {
+        action.accept(parser.readValueAsTree());
+      }
+    } catch (IOException e) {
+      throw new CairnException(
+          ErrorCode.REQUEST_FAILED,
+          "cannot read PD's response to "
+              + path
+              + ": "
+              + ErrorLine.joinLines(String.valueOf(e.getMessage())),
+          e);
+    }
+  }
+
+  /// The body of a successful GET.
+  private InputStream open(String path) {
+    var body = new CompletableFuture<InputStream>();
+    Function<InputStream, String> leaveUnread =
+        in -> {
+          body.complete(in);
+          return "";
+        };
+    var _ =
+        exchange(
+            "GET",
+            path,
+            null,
+            head ->
+                head.statusCode() == 200
+                    ? BodySubscribers.mapping(BodySubscribers.ofInputStream(), leaveUnread)
+                    : BodyHandlers.ofString().apply(head));
+    return body.join();
+  }
+
   public int regionCount() {
     return get("/regions/count", RegionResponse.Count.class).count();
   }
@@ -102,6 +153,11 @@ public final class PdHttpClient {
   /// Like [#get(String)], with any method and an optional body. If a member may have received a
   /// change without responding, the error says that the change may have been applied.
   public JsonNode send(String method, String path, @Nullable JsonNode body) {
+    return exchange(method, path, body, BodyHandlers.ofString());
+  }
+
+  private JsonNode exchange(
+      String method, String path, @Nullable JsonNode body, BodyHandler<String> handler) {
     var caveat = "";
     var json = body == null ? null : body.toString();
     var failures = new StringBuilder();
@@ -115,7 +171,7 @@ public final class PdHttpClient {
                   : "/pd/api/v1" + path);
       boolean isForwarded = true;
       try {
-        var response = sendUntilAdmitted(method, uri, json);
+        var response = sendUntilAdmitted(method, uri, json, handler);
         if (response.statusCode() == 403) {
           throw new CairnException(
               ErrorCode.REQUEST_FAILED,
@@ -149,10 +205,11 @@ public final class PdHttpClient {
   }
 
   /// A busy leader sheds reads with status 503 and a JSON text. They are repeated a few times.
-  private HttpResponse<String> sendUntilAdmitted(String method, URI uri, @Nullable String json)
+  private HttpResponse<String> sendUntilAdmitted(
+      String method, URI uri, @Nullable String json, BodyHandler<String> handler)
       throws IOException {
     for (int attempt = 1; ; attempt++) {
-      var response = http.send(method, uri, json);
+      var response = http.send(method, uri, json, handler);
       boolean isShed =
           method.equals("GET") && response.statusCode() == 503 && response.body().startsWith("\"");
       if (!isShed || attempt == READ_ATTEMPTS_MAX) {

@@ -3,6 +3,7 @@ package dev.cairn.tools.process;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.cairn.base.env.Interrupts;
+import dev.cairn.base.env.PrivateFiles;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import java.io.File;
@@ -39,7 +40,7 @@ public abstract class ChildProcess implements AutoCloseable {
 
   /// Starts `builder` without input, and with its output appended to the log.
   protected final Process startLogged(ProcessBuilder builder) throws IOException {
-    Files.createDirectories(log.toAbsolutePath().getParent());
+    PrivateFiles.prepare(log);
     return builder
         .redirectErrorStream(true)
         .redirectInput(new File("/dev/null"))

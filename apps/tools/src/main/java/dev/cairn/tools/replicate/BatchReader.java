@@ -23,17 +23,17 @@ import org.jspecify.annotations.Nullable;
 /// changes pile up, and GC is held for seconds, however long the copy takes.
 final class BatchReader implements AutoCloseable {
   private static final int BATCH_KEYS = 16_384;
-  private static final int BATCH_BYTES = 8 << 20;
 
   /// What the first copy adds to a batch.
   private static final int COPY_KEYS = 4_096;
 
-  private static final int COPY_BYTES = 2 << 20;
+  private static final int COPY_SHARES = 4;
   private static final long IDLE_NANOS = 1_000_000_000L;
   private static final Duration IDLE_POLL = Duration.ofMillis(50);
   private static final Duration BUSY_POLL = Duration.ofMillis(5);
 
   private final CairnClient primary;
+  private final long batchBytes;
   private final Watch watch;
   private ReplicationState position;
   private Map<Key, Optional<byte[]>> changes = new HashMap<>();
@@ -51,7 +51,8 @@ final class BatchReader implements AutoCloseable {
   record Batch(
       ReplicationState position, boolean isLarge, Iterator<Map<Key, Optional<byte[]>>> parts) {}
 
-  BatchReader(CairnClient primary, ReplicationState start, long bufferBytes) {
+  BatchReader(CairnClient primary, ReplicationState start, MemoryShare memory) {
+    this.batchBytes = memory.batchBytes();
     this.primary = primary;
     this.position = start;
     // Release 0.3 did not keep it.
@@ -61,7 +62,7 @@ final class BatchReader implements AutoCloseable {
         primary.watch(
             Range.all(),
             WatchOptions.from(start.checkpoint(), start.primary())
-                .withBufferBytes(bufferBytes)
+                .withBufferBytes(memory.bufferBytes())
                 .withLargeCommitsInParts());
   }
 
@@ -111,7 +112,7 @@ final class BatchReader implements AutoCloseable {
   /// Returns the first key that did not fit, or null.
   private @Nullable Key copy(Key from, long timestamp) {
     int keysMax = changes.size() + COPY_KEYS;
-    long bytesMax = changeBytes + COPY_BYTES;
+    long bytesMax = changeBytes + batchBytes / COPY_SHARES;
     for (var pair : primary.txn().snapshotAt(timestamp).scan(Range.from(from.bytes()))) {
       var key = Key.of(pair.key());
       if (changes.size() >= keysMax || changeBytes >= bytesMax) {
@@ -146,7 +147,7 @@ final class BatchReader implements AutoCloseable {
   }
 
   private boolean isFull() {
-    return changes.size() >= BATCH_KEYS || changeBytes >= BATCH_BYTES;
+    return changes.size() >= BATCH_KEYS || changeBytes >= batchBytes;
   }
 
   private @Nullable ByteString userValueAt(long timestamp) {

@@ -129,7 +129,9 @@ record Claim(FenceSlot slot, Fence fence, String unconfirmed) {
   }
 
   static RejectedException lost() {
-    return new RejectedException("another command has taken over the standby", null);
+    return new RejectedException(
+        "another command has taken over the standby, as a replicator does when this one stops writing",
+        null);
   }
 
   /// What the operator must know about the fence.

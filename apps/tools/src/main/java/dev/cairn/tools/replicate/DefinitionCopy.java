@@ -3,27 +3,30 @@ package dev.cairn.tools.replicate;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Sets;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.client.error.InterruptedCallException;
+import dev.cairn.client.error.RejectedException;
 import dev.cairn.net.placement.FunctionCatalogClient;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.tools.io.ErrorLine;
 import dev.cairn.tools.io.KeyspaceCreator;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Consumer;
 import kvproto.cairnpb.Definition;
 import kvproto.cairnpb.GetDefinitionsResponse;
 import kvproto.keyspacepb.KeyspaceMeta;
 import kvproto.keyspacepb.KeyspaceState;
 
-/// Gives a standby that is a whole cluster the primary's keyspaces, functions and quotas. Keyspaces
-/// are matched by name; see [KeyspaceIds] for their ids. Not thread-safe.
+/// Gives a standby the primary's revocations and blocks and, if it is a whole cluster, its
+/// keyspaces, functions and quotas. Keyspaces are matched by name; see [KeyspaceIds] for their ids.
+/// Not thread-safe.
 final class DefinitionCopy {
   private static final String KEYSPACES = "/pd/api/v2/keyspaces";
   private static final String FUNCTION = "function";
@@ -33,23 +36,25 @@ final class DefinitionCopy {
   /// Begins the keys of a keyspace's configuration that are fixed at its creation.
   private static final String GC_CONFIG = "gc_management_type";
 
-  /// In the configuration of a disabled keyspace of the standby: the primary has archived it.
+  /// In the configuration of a disabled keyspace of the standby: the primary has archived it, and
+  /// its last writes were copied.
   private static final String ARCHIVED_CONFIG = "cairn_archived_on_primary";
 
   private final Replication replication;
   private final Site standby;
   private final Claim claim;
-
-  /// What the primary has had during this run.
-  private final Set<Name> seen = new HashSet<>();
+  private final RevocationCopy revocations;
 
   private final List<String> caveats = new ArrayList<>();
   private List<String> keyspaces = List.of();
-  private boolean isComplete;
+  private final List<String> omissions = new ArrayList<>();
 
-  /// @param keyspaces those of the standby that are to be followed
-  /// @param isComplete false if a standby of all keyspaces lacks one, or the latest definitions
-  record Result(List<String> keyspaces, boolean isComplete, List<String> caveats) {}
+  /// The archived keyspaces whose last writes are being copied, with a timestamp after those.
+  private final Map<String, Long> archivedAt = new HashMap<>();
+
+  /// @param isComplete false if there are omissions, or an archived keyspace is still being copied
+  /// @param omissions what the standby lacks
+  record Result(boolean isComplete, List<String> caveats, List<String> omissions) {}
 
   /// A function or quota. A keyspace's quota has the keyspace's name in its id.
   private record Name(String kind, String id) {
@@ -63,33 +68,81 @@ final class DefinitionCopy {
     this.replication = replication;
     this.standby = replication.standby();
     this.claim = claim;
+    this.revocations = new RevocationCopy(replication.primary(), standby, replication.reports());
   }
 
   /// Copies what differs now.
-  Result run() {
+  ///
+  /// @param follow gets the keyspaces of the standby that are to be followed
+  Result run(Consumer<List<String>> follow) {
     caveats.clear();
-    isComplete = true;
+    omissions.clear();
     if (standby.hasAllKeyspaces()) {
-      attempt("some keyspaces", this::copyKeyspaces);
+      attempt("some keyspaces", this::copyKeyspaces, omissions);
     } else {
       keyspaces = List.of(standby.keyspace());
     }
     attempt(
-        "keyspace ids", () -> KeyspaceIds.describeDifferences(replication).ifPresent(caveats::add));
-    if (standby.isWholeCluster() && claim.isFenced()) {
-      attempt("functions and quotas", this::copyFunctionsAndQuotas);
+        "keyspace ids",
+        () -> KeyspaceIds.describeDifferences(replication).ifPresent(caveats::add),
+        caveats);
+    if (claim.isFenced() && standby.isWholeCluster()) {
+      attempt("functions and quotas", this::copyFunctionsAndQuotas, omissions);
+    } else if (claim.isFenced() && !replication.primary().isWholeCluster()) {
+      attempt("keyspace states", this::copyNamedKeyspaceState, omissions);
     }
-    return new Result(keyspaces, isComplete || !standby.hasAllKeyspaces(), List.copyOf(caveats));
+    // First, since a slow store delays the next step, and a silent command loses its claim.
+    follow.accept(keyspaces);
+    attempt("revocations", () -> revocations.run(claim.isFenced()), omissions);
+    if (claim.isFenced()) {
+      attempt("blocks", () -> blocks(replication).run(claim), omissions);
+    }
+    return new Result(
+        omissions.isEmpty() && archivedAt.isEmpty(), List.copyOf(caveats), List.copyOf(omissions));
   }
 
-  private void attempt(String subject, Runnable copy) {
+  /// What a run would have to copy now. Writes nothing.
+  static List<String> findOmissions(Replication replication) {
+    var standby = replication.standby();
+    var found = new ArrayList<String>();
+    attempt(
+        "revocations",
+        () -> new RevocationCopy(replication.primary(), standby, _ -> {}).run(false),
+        found);
+    var fence = standby.fence().read();
+    if (fence.isSet() || fence.isUnderClusterFence()) {
+      attempt("blocks", blocks(replication)::compare, found);
+      if (standby.isWholeCluster()) {
+        attempt("functions and quotas", () -> compareFunctionsAndQuotas(replication), found);
+      }
+    }
+    return found;
+  }
+
+  private static BlockCopy blocks(Replication replication) {
+    return new BlockCopy(replication.primary(), replication.standby(), replication.reports());
+  }
+
+  private static void compareFunctionsAndQuotas(Replication replication) {
+    var current = replication.standby().definitions();
+    var copies = byName(current);
+    var originals =
+        replication.primary().findDefinitions().map(DefinitionCopy::byName).orElse(copies);
+    for (var name : Sets.union(originals.keySet(), copies.keySet())) {
+      if (!Objects.equals(originals.get(name), copies.get(name))
+          && storedId(name, current).isPresent()) {
+        throw new RejectedException("the clusters differ in " + name, null);
+      }
+    }
+  }
+
+  private static void attempt(String subject, Runnable copy, List<String> failures) {
     try {
       copy.run();
     } catch (InterruptedCallException e) {
       throw e;
     } catch (CairnException e) {
-      caveats.add(subject + " are not copied: " + ErrorLine.of(e));
-      isComplete = false;
+      failures.add(subject + " are not copied: " + ErrorLine.of(e));
     }
   }
 
@@ -103,22 +156,43 @@ final class DefinitionCopy {
     for (var original : originals) {
       var copy = copies.get(original.getName());
       if (copy != null && !Site.isArchived(copy)) {
+        if (hasLastWritesToCopy(original, copy)) {
+          followed.add(original.getName());
+        } else {
+          archivedAt.remove(original.getName());
+        }
         update(original, copy);
       }
       if (!Site.isArchived(original)) {
         if (copy == null) {
           create(original);
         } else if (Site.isArchived(copy)) {
-          caveats.add(
+          omissions.add(
               "keyspace %s is not copied: the standby has archived it. Archive it on the primary too, or replace the standby"
                   .formatted(copy.getName()));
-          isComplete = false;
           continue;
         }
         followed.add(original.getName());
       }
     }
     keyspaces = List.copyOf(followed);
+  }
+
+  /// Whether the primary has archived a keyspace that the standby has not caught up with, and can.
+  private boolean hasLastWritesToCopy(KeyspaceMeta original, KeyspaceMeta copy) {
+    if (original.getState() != KeyspaceState.ARCHIVED || isArchivedOnPrimary(copy)) {
+      return false;
+    }
+    long timestamp =
+        archivedAt.computeIfAbsent(copy.getName(), _ -> replication.primary().timestamp());
+    return new Standby(standby.client(copy.getName()))
+        .find()
+        .filter(state -> state.gap() == null && !state.hasReached(timestamp))
+        .isPresent();
+  }
+
+  private void copyNamedKeyspaceState() {
+    updateState(replication.primary().meta(), standby.meta());
   }
 
   /// This includes the ids of archived keyspaces, which roles may still name.
@@ -159,13 +233,20 @@ final class DefinitionCopy {
     var config = new HashMap<>(original.getConfigMap());
     config.keySet().removeIf(key -> key.startsWith(GC_CONFIG) || key.equals(ARCHIVED_CONFIG));
     if (Site.isArchived(original) || copy.containsConfig(ARCHIVED_CONFIG)) {
-      config.put(ARCHIVED_CONFIG, Boolean.toString(Site.isArchived(original)));
+      config.put(
+          ARCHIVED_CONFIG,
+          Boolean.toString(Site.isArchived(original) && !archivedAt.containsKey(name)));
     }
     if (!copy.getConfigMap().entrySet().containsAll(config.entrySet())) {
       change(
           "configured keyspace " + name,
           () -> send("PATCH", "/" + name + "/config", withConfig(config)));
     }
+    updateState(original, copy);
+  }
+
+  private void updateState(KeyspaceMeta original, KeyspaceMeta copy) {
+    var name = copy.getName();
     boolean isEnabled = original.getState() == KeyspaceState.ENABLED;
     if (isEnabled != (copy.getState() == KeyspaceState.ENABLED)) {
       var state = isEnabled ? "enabled" : "disabled";
@@ -191,19 +272,18 @@ final class DefinitionCopy {
   }
 
   private void copyFunctionsAndQuotas() {
-    var originals = byName(replication.primary().definitions());
+    var listed = replication.primary().findDefinitions();
+    if (listed.isEmpty()) {
+      caveats.add("functions and quotas are not copied: the primary's PD cannot list them");
+      return;
+    }
+    var originals = byName(listed.get());
     var current = standby.definitions();
     var copies = byName(current);
-    seen.addAll(originals.keySet());
+
     for (var name : copies.keySet()) {
-      if (originals.containsKey(name)) {
-        continue;
-      }
-      // A standby of API V1 may be of release 0.3, whose owner has deployed functions there.
-      if (standby.hasAllKeyspaces() || seen.contains(name)) {
+      if (!originals.containsKey(name)) {
         change("deleted " + name, () -> delete(name));
-      } else {
-        caveats.add("the standby keeps " + name + ", which the primary lacks");
       }
     }
     originals.forEach((name, value) -> {
@@ -211,6 +291,21 @@ final class DefinitionCopy {
         storedId(name, current).ifPresent(id -> put(name, id, value));
       }
     });
+  }
+
+  /// Names a function or quota of the standby that a run would delete.
+  static Optional<String> findExtra(Replication replication) {
+    var copies =
+        replication.standby().findDefinitions().map(DefinitionCopy::byName).orElse(Map.of());
+    return copies.isEmpty()
+        ? Optional.empty()
+        : replication
+            .primary()
+            .findDefinitions()
+            .map(DefinitionCopy::byName)
+            .flatMap(originals ->
+                copies.keySet().stream().filter(name -> !originals.containsKey(name)).findFirst())
+            .map(Name::toString);
   }
 
   private static Map<Name, String> byName(GetDefinitionsResponse all) {
@@ -244,7 +339,7 @@ final class DefinitionCopy {
         PdClient.await(standby.definitionsClient().put(List.of(definition)))
             .orElseThrow()
             .getRefusalsList();
-    refusals.forEach(refusal -> caveats.add("a definition is not copied: " + refusal));
+    refusals.forEach(refusal -> omissions.add("a definition is not copied: " + refusal));
     if (refusals.isEmpty()) {
       replication.reports().accept("copied " + name);
     }

@@ -21,6 +21,11 @@ record Fence(@Nullable WriteFence stored, List<WriteFence> others, String unavai
     return stored == null ? 0 : stored.token();
   }
 
+  /// 0 unless the fence also refuses reads after this timestamp.
+  long lastTs() {
+    return stored == null ? 0 : stored.lastTs();
+  }
+
   @Nullable FenceNote note() {
     return stored == null ? null : FenceNote.decode(stored.note());
   }

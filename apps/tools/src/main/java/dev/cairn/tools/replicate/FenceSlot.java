@@ -34,10 +34,20 @@ record FenceSlot(WriteFences fences, int keyspace, String flags) {
 
   /// Sets a fence with a new token. Empty if the slot has changed since `seen` was read.
   Optional<Fence> replace(Fence seen, FenceNote note) {
+    return replace(seen, note, 0);
+  }
+
+  /// @param lastTs see [WriteFence#lastTs]
+  Optional<Fence> replace(Fence seen, FenceNote note, long lastTs) {
     long version = seen.stored() == null ? 0 : seen.stored().version();
     var wanted =
         new WriteFence(
-            keyspace, note.phase().reason(), WriteFences.newToken(), note.encode(), version);
+            keyspace,
+            note.phase().reason(),
+            WriteFences.newToken(),
+            note.encode(),
+            version,
+            lastTs);
     try {
       return Optional.of(new Fence(fences.put(wanted), seen.others(), ""));
     } catch (WriteFenceException e) {

@@ -4,7 +4,11 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.error.InterruptedCallException;
 import dev.cairn.client.error.RejectedException;
+import dev.cairn.client.error.UnavailableException;
+import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.internal.WriteFence;
+import dev.cairn.client.internal.WriteFenceException;
+import dev.cairn.client.internal.WriteFences;
 import dev.cairn.tools.io.ErrorLine;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,6 +28,9 @@ public final class ForcedCutOver {
   private final @Nullable Site primary;
   private final boolean forcesTimestamp;
   private final Consumer<String> reports;
+
+  /// After which the old primary refuses reads; 0 if this command has not fenced it.
+  private long lastTs;
 
   /// @param primary null if its address is unknown; its timeout should be short
   /// @param forcesTimestamp whether the standby's timestamps may advance by more than a day
@@ -133,8 +140,9 @@ public final class ForcedCutOver {
       if (!primary.identity().equals(peer)) {
         throw PrimaryHistory.followsAnother(peer, primary.identity());
       }
-      promotion.warn(fence(primary, claim));
-      primaryNow = primary.timestamp();
+      promotion.warn(fence(primary, claim, promotion));
+      primaryNow = Math.max(primary.timestamp(), lastTs);
+      copyRevocationsAndBlocks(primary, claim, promotion);
     } catch (InterruptedCallException e) {
       throw e;
     } catch (CairnException e) {
@@ -145,7 +153,7 @@ public final class ForcedCutOver {
   }
 
   /// Returns what it has observed.
-  private String fence(Site old, Claim claim) {
+  private String fence(Site old, Claim claim, Promotion promotion) {
     var slot = old.fence();
     var note = new FenceNote(FenceNote.Phase.ABANDONED, standby.identity());
     while (true) {
@@ -156,13 +164,58 @@ public final class ForcedCutOver {
       if (seen.isUnderClusterFence() || (seen.isSet() && !isForUs)) {
         return "the old primary keeps the write fence that it had; see 'cairn ctl fence'";
       }
-      if (slot.replace(seen, note).isPresent()) {
-        return slot.confirm()
-            .map(cause -> "the old primary has a write fence, but may accept writes: " + cause)
-            .orElse(
-                "the old primary refuses writes until you run '%s' on it"
-                    .formatted(slot.removal()));
+      if (seen.is(FenceNote.Phase.ABANDONED) && seen.lastTs() != 0) {
+        lastTs = seen.lastTs();
+        return Retirement.confirmFence(old);
       }
+      // Writes end first, so that a watch can still list every commit.
+      var _ =
+          slot.replace(
+              seen,
+              note,
+              seen.is(FenceNote.Phase.ABANDONED) ? awaitLastCommit(old, promotion) : seen.lastTs());
+    }
+  }
+
+  /// Returns a timestamp after it.
+  private static long awaitLastCommit(Site old, Promotion promotion) {
+    try {
+      if (old.fence().confirm().isEmpty()) {
+        PrimaryStop.awaitTransactions(old);
+      }
+    } catch (UnavailableException | RejectedException e) {
+      promotion.warn(
+          "the old primary may get a later commit, which a watch lists only once its fence is removed: "
+              + ErrorLine.of(e));
+    }
+    return old.timestamp() + PrimaryStop.COMMIT_LEAD;
+  }
+
+  /// The replicator may have stopped before the last ones.
+  private void copyRevocationsAndBlocks(Site old, Claim claim, Promotion promotion) {
+    try {
+      new RevocationCopy(old, standby, reports).run(claim.isFenced());
+      if (claim.isFenced()) {
+        new BlockCopy(old, standby, reports).run(claim);
+      }
+    } catch (InterruptedCallException e) {
+      throw e;
+    } catch (CairnException e) {
+      promotion.warn("revocations or blocks are not copied: " + ErrorLine.of(e));
+    }
+  }
+
+  /// The fence token with which an export can save what only the old primary of a forced cut-over
+  /// has. 0 if the cluster has no such fence, or the caller may not see it.
+  public static long exportToken(ClusterConnection cluster) {
+    try {
+      return new WriteFences(cluster)
+              .list().stream()
+                  .anyMatch(fence -> new Fence(fence, List.of(), "").is(FenceNote.Phase.ABANDONED))
+          ? Site.READ_TOKEN
+          : 0;
+    } catch (WriteFenceException _) {
+      return 0;
     }
   }
 
@@ -174,8 +227,9 @@ public final class ForcedCutOver {
           "a replicator of release 0.3 does not record the primary's time, so new timestamps are only known to exceed those in the standby's data");
     }
     warnings.add(
-        "the primary's commits after %d are left out, and it has the only copy of them. If it returns, save them with 'cairn watch --from %d' before you empty it"
-            .formatted(last.checkpoint(), last.checkpoint()));
+        "the primary's commits after %d are left out, and it has the only copy of them. If it returns, save them with 'cairn watch --from %d%s' before you empty it"
+            .formatted(
+                last.checkpoint(), last.checkpoint(), lastTs == 0 ? "" : " --until " + lastTs));
     long raw = last.coverage().rawCheckpoint();
     warnings.add(
         (raw == 0

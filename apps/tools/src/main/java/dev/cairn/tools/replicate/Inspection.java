@@ -1,11 +1,14 @@
 package dev.cairn.tools.replicate;
 
 import dev.cairn.client.error.RejectedException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// What `--status` and `--verify` say about a standby.
@@ -13,8 +16,13 @@ import java.util.stream.Stream;
 /// @param lines for standard output; those of keyspaces with a problem come first
 /// @param warnings what the operator has to know or do
 public record Inspection(boolean isHealthy, List<String> lines, List<String> warnings) {
+  private static final Duration POLL = Duration.ofMillis(100);
+
+  /// The time that a running replicator gets to copy a new definition.
+  private static final Duration DEFINITIONS_LAG = Duration.ofSeconds(3);
+
   private static final String NEVER_COPIED =
-      "old versions, commit timestamps, the stored results of function calls, and PD's settings, rules, resource groups and etcd keys";
+      "old versions, commit timestamps, and PD's settings, tokens, rules, resource groups and etcd keys";
 
   /// The status, as far as the standby knows it. Throws [RejectedException] if it is no standby.
   public static Inspection of(Site standby) {
@@ -29,7 +37,14 @@ public record Inspection(boolean isHealthy, List<String> lines, List<String> war
       warnings.add(
           "the primary's GC or a change outside transactions may have passed the standby; add --from to check that");
     }
-    return describe(standby, statuses, List.of(), warnings);
+    var problems =
+        findRawKeyProblems(
+            standby,
+            statuses,
+            _ ->
+                Optional.of(
+                    "raw keys are not copied; add --from to check that the standby lacks none"));
+    return describe(standby, statuses, problems, warnings);
   }
 
   /// The status, with what the primary knows of the chance to resume. Writes nothing.
@@ -46,11 +61,17 @@ public record Inspection(boolean isHealthy, List<String> lines, List<String> war
           .forEach(keyspace -> missing.add("copying has not begun" + standby.label(keyspace)));
     }
     statuses.replaceAll((keyspace, status) -> checkTwice(replication, keyspace, status));
+    missing.addAll(
+        findRawKeyProblems(standby, statuses, keyspace -> checkRawKeys(replication, keyspace)));
+    if (statuses.values().stream().allMatch(StandbyStatus::isHealthy)) {
+      missing.addAll(findOmissions(replication));
+    }
     return describe(
         standby, statuses, missing, KeyspaceIds.describeDifferences(replication).stream().toList());
   }
 
-  /// Compares all keys. Throws [RejectedException] if one differs.
+  /// Compares all keys. Throws [RejectedException] if one differs. The result is healthy if the
+  /// standby also has everything that the primary had at the start.
   public static Inspection verify(Replication replication) {
     var standby = replication.standby();
     if (!standby.hasAllKeyspaces()) {
@@ -59,6 +80,8 @@ public record Inspection(boolean isHealthy, List<String> lines, List<String> war
     }
     var lines = new ArrayList<String>();
     var warnings = new ArrayList<String>();
+    var problems = new ArrayList<String>();
+    long start = replication.primary().timestamp();
     var keyspaces =
         standby.hasAllKeyspaces() ? replication.primary().keyspaces() : standby.keyspaces();
     for (var keyspace : keyspaces) {
@@ -72,17 +95,73 @@ public record Inspection(boolean isHealthy, List<String> lines, List<String> war
       if (counts.changingRawKeys() > 0) {
         warnings.add(counts.changingRawKeys() + " raw keys changed too often to compare" + label);
       }
-      var client = standby.client(keyspace);
-      var status = checkTwice(replication, keyspace, new Standby(client).status());
-      if (!status.isHealthy()) {
-        warnings.add("that is as of the standby's checkpoint: " + status.describe() + label);
-      }
-      if (!counts.hasRawKeys()) {
-        RawKeyCheck.run(replication.primaryClient(keyspace), client)
-            .ifPresent(warning -> warnings.add(warning + label));
+      var status = checkTwice(replication, keyspace, awaitCheckpoint(standby, keyspace, start));
+      var problem = findMissing(replication, keyspace, status, start);
+      if (problem.isPresent()) {
+        problems.add(problem.get() + label);
+      } else if (!status.isHealthy()) {
+        warnings.add(status.describe() + label);
       }
     }
-    return new Inspection(true, lines, warnings);
+    problems.addAll(findOmissions(replication));
+    return new Inspection(
+        problems.isEmpty(), Stream.concat(problems.stream(), lines.stream()).toList(), warnings);
+  }
+
+  /// Compares the clusters themselves, since what a replicator has recorded may be outdated.
+  private static List<String> findOmissions(Replication replication) {
+    var deadline = replication.standby().connection().router().deadlineIn(DEFINITIONS_LAG);
+    var found = DefinitionCopy.findOmissions(replication);
+    while (!found.isEmpty() && !deadline.expired()) {
+      Worker.pause(POLL);
+      found = DefinitionCopy.findOmissions(replication);
+    }
+    return found.stream().map(omission -> "incomplete: " + omission).toList();
+  }
+
+  /// Waits for as long as a replicator runs, and at most for the timeout.
+  private static StandbyStatus awaitCheckpoint(Site standby, String keyspace, long timestamp) {
+    var deadline = standby.connection().router().deadlineIn(standby.connection().timeout());
+    while (true) {
+      var status = new Standby(standby.client(keyspace)).status();
+      if (status.state().hasReached(timestamp) || !status.hasReplicator() || deadline.expired()) {
+        return status;
+      }
+      Worker.pause(POLL);
+    }
+  }
+
+  /// What a standby lacks although the comparison, as of its checkpoint, has found no difference.
+  private static Optional<String> findMissing(
+      Replication replication, String keyspace, StandbyStatus status, long timestamp) {
+    var state = status.state();
+    if (state.isBroken() || state.isCopying() || !state.coverage().omissions().isEmpty()) {
+      return Optional.of(status.describe());
+    }
+    if (state.checkpoint() < timestamp
+        && replication.history(keyspace).findCommitAfter(state.checkpoint()).isPresent()) {
+      return Optional.of("the standby lacks the primary's latest commits: " + status.describe());
+    }
+    return state.coverage().followsRawKeys()
+        ? Optional.empty()
+        : checkRawKeys(replication, keyspace);
+  }
+
+  /// Applies `check` to the keyspaces that are healthy, but whose raw keys no replicator follows.
+  private static List<String> findRawKeyProblems(
+      Site standby, Map<String, StandbyStatus> statuses, Function<String, Optional<String>> check) {
+    var problems = new ArrayList<String>();
+    statuses.forEach((keyspace, status) -> {
+      if (status.isHealthy() && !status.state().coverage().followsRawKeys()) {
+        check.apply(keyspace).ifPresent(problem -> problems.add(problem + standby.label(keyspace)));
+      }
+    });
+    return problems;
+  }
+
+  private static Optional<String> checkRawKeys(Replication replication, String keyspace) {
+    return RawKeyCheck.run(
+        replication.primaryClient(keyspace), replication.standby().client(keyspace));
   }
 
   private static Map<String, StandbyStatus> statuses(Site standby) {

@@ -16,7 +16,7 @@ final class KeyspaceCopy implements TxnFollower.Owner, AutoCloseable {
   private final Replication replication;
   private final Session session;
   private final String keyspace;
-  private final long bufferBytes;
+  private final MemoryShare memory;
   private final Worker worker;
   private volatile @Nullable TxnFollower txn;
   private volatile @Nullable RawFollower raw;
@@ -24,11 +24,11 @@ final class KeyspaceCopy implements TxnFollower.Owner, AutoCloseable {
   private volatile Coverage withoutRawKeys = Coverage.NONE;
   private volatile boolean needsNewToken;
 
-  KeyspaceCopy(Replication replication, Session session, String keyspace, long bufferBytes) {
+  KeyspaceCopy(Replication replication, Session session, String keyspace, MemoryShare memory) {
     this.replication = replication;
     this.session = session;
     this.keyspace = keyspace;
-    this.bufferBytes = bufferBytes;
+    this.memory = memory;
     this.worker = new Worker("replicate-" + keyspace, this::run);
   }
 
@@ -37,8 +37,7 @@ final class KeyspaceCopy implements TxnFollower.Owner, AutoCloseable {
     try (var client = replication.retry(() -> replication.standby().connect(keyspace, token))) {
       var standby = new Standby(client);
       var follower =
-          replication.retry(
-              () -> new TxnFollower(replication, keyspace, standby, bufferBytes, this));
+          replication.retry(() -> new TxnFollower(replication, keyspace, standby, memory, this));
       var state = replication.retry(() -> prepare(standby, follower));
       if (state.isPresent()) {
         txn = follower;
@@ -57,7 +56,8 @@ final class KeyspaceCopy implements TxnFollower.Owner, AutoCloseable {
     }
     follower.prepare(state.get());
     var coverage = state.get().coverage();
-    withoutRawKeys = coverage.unfollowed().withCaveats(List.of());
+    withoutRawKeys =
+        new Coverage(coverage.unfollowed().raw(), coverage.rawCheckpoint(), List.of(), List.of());
     return session.claim().isFenced() && coverage.raw() == Coverage.Raw.FOREIGN
         ? adoptRawKeys(standby)
         : state;
@@ -103,7 +103,7 @@ final class KeyspaceCopy implements TxnFollower.Owner, AutoCloseable {
     if (!session.claim().isFenced() || state.coverage().raw() == Coverage.Raw.FOREIGN) {
       return null;
     }
-    var follower = new RawFollower(replication, keyspace, token, state);
+    var follower = new RawFollower(replication, keyspace, token, state, memory);
     raw = follower;
     rawWorker = new Worker("replicate-raw-" + keyspace, () -> followRawKeys(follower));
     return rawWorker;
@@ -160,9 +160,11 @@ final class KeyspaceCopy implements TxnFollower.Owner, AutoCloseable {
     var own = follower == null ? withoutRawKeys : follower.coverage();
     var label = replication.standby().label(keyspace);
     return own.withCaveats(
-        Stream.concat(
-                session.caveats().stream(), own.caveats().stream().map(caveat -> caveat + label))
-            .toList());
+            Stream.concat(
+                    session.caveats().stream(),
+                    own.caveats().stream().map(caveat -> caveat + label))
+                .toList())
+        .omitting(session.omissions());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.cairn.tools.replicate;
 
+import dev.cairn.client.error.RejectedException;
 import dev.cairn.net.placement.DefinitionsClient;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,6 +20,20 @@ final class KeyspaceIds {
         .mapToInt(one -> Integer.parseInt(one.getValue()))
         .findAny()
         .orElse(cluster.getKeyspacesList().getLast().getId() + 1);
+  }
+
+  /// Throws [RejectedException] if a new standby has a keyspace that would keep it from getting the
+  /// primary's ids.
+  static void requireNoOthers(GetDefinitionsResponse primary, GetDefinitionsResponse standby) {
+    for (var copy : standby.getKeyspacesList()) {
+      if (primary.getKeyspacesList().stream()
+          .noneMatch(one -> one.getId() == copy.getId() && one.getName().equals(copy.getName()))) {
+        throw new RejectedException(
+            "keyspace %s has the id %d on the standby, but not on the primary. Roles name keyspaces by id, so they could grant access to the wrong data; replicate to a new cluster"
+                .formatted(copy.getName(), copy.getId()),
+            null);
+      }
+    }
   }
 
   /// A warning, unless the ids are the same.

@@ -1,7 +1,6 @@
 package dev.cairn.tools.replicate;
 
 import dev.cairn.base.error.CairnException;
-import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.tools.io.ErrorLine;
 import java.util.List;
@@ -16,9 +15,6 @@ import org.jspecify.annotations.Nullable;
 /// and run again; docs/internals/standby.md explains why.
 public final class PlannedCutOver {
   private static final int STEPS = 7;
-
-  /// How far a store's max_ts, and so a commit ts, may be ahead of PD.
-  private static final long COMMIT_LEAD = Timestamps.ofMillis(100);
 
   private final Replication replication;
   private final Site standby;
@@ -87,7 +83,8 @@ public final class PlannedCutOver {
           unfenced.isEmpty()
               ? "the primary refuses writes, and its transactions have ended"
               : "the primary cannot be fenced, so its writers must have stopped: " + unfenced);
-      long stoppedTs = replication.primary().timestamp() + (unfenced.isEmpty() ? COMMIT_LEAD : 0);
+      long stoppedTs =
+          replication.primary().timestamp() + (unfenced.isEmpty() ? PrimaryStop.COMMIT_LEAD : 0);
       session.catchUp(stoppedTs, unfenced.isEmpty() ? standby.connection().timeout() : null);
       step(3, "the standby has every write up to " + ReplicationState.describe(stoppedTs));
       var states = check(session, stoppedTs);
@@ -117,6 +114,7 @@ public final class PlannedCutOver {
       }
       var states = standby.states();
       StandbyChecks.requireFollower(replication, seen, states);
+      StandbyChecks.requireNoOwnDefinitions(replication, seen, states);
       var note =
           new FenceNote(
               FenceNote.Phase.CUTTING_OVER, replication.primary().identity(), standby.timestamp());
@@ -167,6 +165,7 @@ public final class PlannedCutOver {
     if (reason.isPresent() && options.reverses) {
       throw new RejectedException("--reverse needs a fence on the primary: " + reason.get(), null);
     }
+    reason.ifPresent(cause -> replication.requireAllowedUnfenced("primary", cause));
     unfenced = reason.orElse("");
   }
 
@@ -191,6 +190,7 @@ public final class PlannedCutOver {
     }
     var states = states(session);
     states.forEach(this::requireIntact);
+    states.forEach(this::requireRawKeys);
     return List.copyOf(states.values());
   }
 
@@ -212,11 +212,26 @@ public final class PlannedCutOver {
           null);
     }
     var coverage = state.coverage();
+    if (!coverage.omissions().isEmpty()) {
+      throw new RejectedException(
+          "%s%s. Or accept that with --force"
+              .formatted(coverage.omissions().getFirst(), standby.label(keyspace)),
+          null);
+    }
     if (!coverage.followsRawKeys() && (coverage.rawCheckpoint() != 0 || options.reverses)) {
       throw new RejectedException(
           "its raw keys are not current%s. See --status, or accept that with --force"
               .formatted(standby.label(keyspace)),
           null);
+    }
+  }
+
+  private void requireRawKeys(String keyspace, ReplicationState state) {
+    if (!state.coverage().followsRawKeys()) {
+      var problem = RawKeyCheck.run(replication.primaryClient(keyspace), standby.client(keyspace));
+      if (problem.isPresent()) {
+        throw new RejectedException(problem.get() + standby.label(keyspace), null);
+      }
     }
   }
 
@@ -254,28 +269,25 @@ public final class PlannedCutOver {
 
   private CutOverResult finish(Fence fence) {
     var retirement = new Retirement(replication);
-    Map<String, ReplicationState> last;
+
     try {
       if (fence.isSet()) {
         var _ = standby.fence().confirm();
       }
       step(5, "the standby is chosen as the new primary");
-      last =
+      var _ =
           promotion.removeProgress(
               fence, fence.isSet() ? _ -> {} : state -> requireIntact(standby.keyspace(), state));
       step(6, retirement.run(fence, options.reverses, promotion::warn));
+      if (fence.isSet()) {
+        // The break in history must follow the last checkpoint that a watch of the primary has got.
+        promotion.passTimestamp(replication.primary().timestamp(), "it accepts no writes yet");
+      }
       promotion.acceptWrites(fence);
     } catch (CairnException e) {
       throw fence.isSet() ? unfinished(e) : e;
     }
     step(7, "the new primary accepts writes");
-    // Afterwards, since in API V1 this reads the keys of all long values.
-    last.forEach((keyspace, state) -> {
-      if (!state.coverage().followsRawKeys()) {
-        RawKeyCheck.run(replication.primaryClient(keyspace), standby.client(keyspace))
-            .ifPresent(warning -> promotion.warn(warning + standby.label(keyspace)));
-      }
-    });
     return promotion.result();
   }
 

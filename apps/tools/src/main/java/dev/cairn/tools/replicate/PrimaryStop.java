@@ -1,15 +1,13 @@
 package dev.cairn.tools.replicate;
 
-import dev.cairn.base.bytes.Key;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.client.ChangeSet;
-import dev.cairn.client.Range;
-import dev.cairn.client.WatchOptions;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.internal.WriteFence;
 import dev.cairn.client.internal.WriteFenceException;
 import dev.cairn.client.txn.LockSweep;
+import dev.cairn.net.placement.BreakClient;
 import dev.cairn.tools.io.ErrorLine;
 import java.time.Duration;
 import java.util.Optional;
@@ -22,8 +20,10 @@ import org.jspecify.annotations.Nullable;
 /// A command relies only on a version of the primary's fence that it has written itself, while its
 /// [Claim] was current. So it may remove that version until it chooses the standby.
 final class PrimaryStop {
+  /// How far a store's max_ts, and so a commit ts, may be ahead of PD.
+  static final long COMMIT_LEAD = Timestamps.ofMillis(100);
+
   private static final Duration LOCK_PAUSE = Duration.ofMillis(20);
-  private static final Duration POLL = Duration.ofMillis(50);
 
   private final Site primary;
   private final Site standby;
@@ -101,12 +101,16 @@ final class PrimaryStop {
       }
     }
     slot.fences().awaitEnforced(primary.connection().timeout(), unreachable);
-    primary.keyspaces().forEach(this::awaitTransactions);
+    awaitTransactions(primary);
     return Optional.empty();
   }
 
   /// A transaction that has prewritten all its keys can commit despite the fence.
-  private void awaitTransactions(String keyspace) {
+  static void awaitTransactions(Site primary) {
+    primary.keyspaces().forEach(keyspace -> awaitTransactions(primary, keyspace));
+  }
+
+  private static void awaitTransactions(Site primary, String keyspace) {
     var context = primary.client(keyspace).txn().context();
     var sweep =
         new LockSweep(context.cluster(), context.router(), context.codec(), context.timeout());
@@ -129,21 +133,14 @@ final class PrimaryStop {
     }
   }
 
-  /// For a primary without a confirmed fence. Reads up to now; the watch also fails at a break in
-  /// history.
+  /// For a primary without a confirmed fence.
   void requireNoCommitAfter(long timestamp) {
     for (var keyspace : primary.keyspaces()) {
-      var client = primary.client(keyspace);
-      long now = client.txn().timestamp();
-      var options =
-          WatchOptions.from(timestamp, Standby.identity(client)).withLargeCommitsInParts();
-      try (var watch = client.watch(Range.all(), options)) {
-        while (watch.checkpoint().orElseThrow() < now) {
-          var set = watch.poll(POLL);
-          if (set.isPresent() && !isOnlyProgress(set.get())) {
-            throw hasWriters("committed at " + set.get().timestamp());
-          }
-        }
+      var history =
+          new PrimaryHistory(primary.client(keyspace), new BreakClient(primary.connection().pd()));
+      var commit = history.findCommitAfter(timestamp);
+      if (commit.isPresent()) {
+        throw hasWriters("committed at " + commit.getAsLong());
       }
     }
   }
@@ -153,14 +150,6 @@ final class PrimaryStop {
         "the primary still has writers, which %s; stop them, and run the command again"
             .formatted(evidence),
         null);
-  }
-
-  /// A primary that is itself a standby keeps writing its progress.
-  private static boolean isOnlyProgress(ChangeSet set) {
-    return set.changes().stream()
-        .allMatch(change ->
-            Key.of(change.key()).equals(Standby.STATE_KEY)
-                && ReplicationState.userValueOf(change.value()) == null);
   }
 
   /// After a failure, removes the primary's fence if no cut-over can rely on it. Returns a sentence

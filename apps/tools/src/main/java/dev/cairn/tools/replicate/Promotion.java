@@ -105,7 +105,9 @@ final class Promotion {
   ///
   /// @param check throws if a last state must not be cut over
   Map<String, ReplicationState> removeProgress(Fence fence, Consumer<ReplicationState> check) {
-    recordBreak();
+    if (!fence.isSet()) {
+      recordBreak();
+    }
     var keyspaces = standby.keyspaces();
     var last = new LinkedHashMap<String, ReplicationState>();
     for (var keyspace : keyspaces) {
@@ -137,18 +139,22 @@ final class Promotion {
     boolean isRecorded =
         PdDenials.orElse(breaks.startHistory(HistoryBreak.Cause.CUT_OVER, keys), false);
     warn(
-        "start the primary's watches again with a snapshot. The standby cannot recognise the primary's plain timestamps"
+        "start the primary's watches again with a snapshot"
             + (isRecorded
-                ? " from after now"
-                : ", since recording the cut-over needs an admin certificate and a PD of release 0.4"));
+                ? ""
+                : ". The standby cannot recognise the primary's plain timestamps, since recording the cut-over needs an admin certificate and a PD of release 0.4"));
   }
 
-  /// Removes the standby's fence, which must not have changed.
+  /// Records the break in history, and removes the standby's fence, which must not have changed.
   void acceptWrites(Fence fence) {
     if (!fence.isSet()) {
       return;
     }
     var slot = standby.fence();
+    // A command that another has overtaken must not break the new primary's watches.
+    if (slot.read().isSameAs(fence)) {
+      recordBreak();
+    }
     if (!slot.remove(fence) && slot.read().isSet()) {
       throw Claim.lost();
     }

@@ -4,6 +4,7 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.client.Range;
 import dev.cairn.client.RawChange;
 import dev.cairn.client.RawChangeSet;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import kvproto.cairnpb.CallReceipt;
 import org.jspecify.annotations.Nullable;
 
 /// Applies the changes of a raw watch to the standby. It collects the last change of each key while
@@ -19,13 +21,14 @@ import org.jspecify.annotations.Nullable;
 /// calling thread.
 final class RawApplier implements AutoCloseable {
   static final int BATCH_KEYS = 16_384;
-  private static final int BATCH_BYTES = 8 << 20;
 
   private final Target standby;
+  private final long batchBytes;
   private final Runnable beforeRepair;
   private final AtomicLong writtenKeys = new AtomicLong();
   private NavigableMap<Key, Optional<RawValue>> pending = new TreeMap<>();
   private NavigableMap<Key, Optional<RawValue>> inFlight = new TreeMap<>();
+  private List<CallReceipt> pendingReceipts = new ArrayList<>();
   private long pendingBytes;
   private boolean repairs;
   private long pendingCheckpoint;
@@ -44,10 +47,13 @@ final class RawApplier implements AutoCloseable {
     void write(Map<Key, Optional<RawValue>> changes);
 
     void deleteRange(Range range);
+
+    void writeReceipts(List<CallReceipt> receipts);
   }
 
   /// @param beforeRepair runs before an image overwrites or deletes keys, and may throw
-  RawApplier(Target standby, Runnable beforeRepair) {
+  RawApplier(Target standby, long batchBytes, Runnable beforeRepair) {
+    this.batchBytes = batchBytes;
     this.standby = standby;
     this.beforeRepair = beforeRepair;
   }
@@ -76,6 +82,13 @@ final class RawApplier implements AutoCloseable {
       }
     }
     set.checkpoint().ifPresent(this::addCheckpoint);
+    flushIfFull();
+  }
+
+  /// Call it before adding the set that came with the receipt. It does not write.
+  void addReceipt(CallReceipt receipt) {
+    pendingReceipts.add(receipt);
+    pendingBytes += receipt.getSerializedSize();
   }
 
   void addCheckpoint(long timestamp) {
@@ -85,7 +98,13 @@ final class RawApplier implements AutoCloseable {
   void add(Key key, Optional<RawValue> value) {
     pending.put(key, value);
     pendingBytes += (long) key.length() + value.map(present -> present.bytes().size()).orElse(0);
-    if (pending.size() >= BATCH_KEYS || pendingBytes >= BATCH_BYTES) {
+    flushIfFull();
+  }
+
+  private void flushIfFull() {
+    if (pending.size() >= BATCH_KEYS
+        || pendingReceipts.size() >= BATCH_KEYS
+        || pendingBytes >= batchBytes) {
       flush();
     }
   }
@@ -136,7 +155,7 @@ final class RawApplier implements AutoCloseable {
   /// Waits for the previous batch, throws its failure, and starts to write what it has collected.
   void flush() {
     awaitWrite();
-    if (pending.isEmpty()) {
+    if (pending.isEmpty() && pendingReceipts.isEmpty()) {
       checkpoint = pendingCheckpoint;
       return;
     }
@@ -144,15 +163,19 @@ final class RawApplier implements AutoCloseable {
       beforeRepair.run();
     }
     var batch = pending;
+    var receipts = pendingReceipts;
     long reached = pendingCheckpoint;
     inFlight = batch;
     pending = new TreeMap<>();
+    pendingReceipts = new ArrayList<>();
     pendingBytes = 0;
     repairs = false;
     writing =
         new Worker(
             "replicate-raw-write",
             () -> {
+              // First, or a call that is repeated after a forced cut-over could take effect twice.
+              standby.writeReceipts(receipts);
               standby.write(batch);
               writtenKeys.addAndGet(batch.size());
               checkpoint = reached;

@@ -21,8 +21,9 @@ import java.util.stream.Gatherers;
 /// unequal after the standby has caught up, and a watch shows that nobody has written it meanwhile.
 final class RawComparison {
   private static final int SUSPECTS_MAX = 16_384;
+  private static final int SUSPECT_BYTES_MAX = 4 << 20;
   private static final int ROUNDS = 3;
-  private static final int PARALLEL_READS = 32;
+  private static final int PARALLEL_READS = 16;
   private static final Duration POLL = Duration.ofMillis(50);
 
   /// A pair that expires this soon counts as absent, since each cluster has its own time.
@@ -33,6 +34,7 @@ final class RawComparison {
   private final RawKeys originals;
   private final RawKeys copies;
   private final NavigableSet<Key> suspects = new TreeSet<>();
+  private long suspectBytes;
   private long equalKeys;
   private long changingKeys;
 
@@ -66,8 +68,10 @@ final class RawComparison {
         equalKeys++;
       } else {
         suspects.add(pair.getKey());
+        suspectBytes += pair.getKey().length();
       }
-      var found = suspects.size() < SUSPECTS_MAX ? Optional.<String>empty() : checkSuspects();
+      boolean isFull = suspects.size() >= SUSPECTS_MAX || suspectBytes >= SUSPECT_BYTES_MAX;
+      var found = isFull ? checkSuspects() : Optional.<String>empty();
       if (found.isPresent()) {
         return found;
       }
@@ -84,6 +88,7 @@ final class RawComparison {
     }
     changingKeys += suspects.size();
     suspects.clear();
+    suspectBytes = 0;
     return Optional.empty();
   }
 

@@ -21,6 +21,7 @@ final class RawFollower {
   private final Replication replication;
   private final String keyspace;
   private final ReplicationState start;
+  private final RawKeys standby;
   private final RawApplier applier;
   private volatile String obstacle = "";
   private boolean isRefused;
@@ -29,17 +30,29 @@ final class RawFollower {
   /// Why the primary sends no raw keys; empty if it does.
   private volatile String refusal = "";
 
-  RawFollower(Replication replication, String keyspace, long token, ReplicationState start) {
+  RawFollower(
+      Replication replication,
+      String keyspace,
+      long token,
+      ReplicationState start,
+      MemoryShare memory) {
     this.replication = replication;
     this.keyspace = keyspace;
     this.start = start;
-    this.applier =
-        new RawApplier(new RawKeys(replication.standby(), keyspace, token), this::requireNoLoss);
+    this.standby = new RawKeys(replication.standby(), keyspace, token);
+    this.applier = new RawApplier(standby, memory.batchBytes(), this::requireNoLoss);
   }
 
   /// Any thread, like the other getters.
   Coverage coverage() {
     var followed = Coverage.followedUpTo(checkpoint());
+    if (!standby.receiptRefusal().isEmpty()) {
+      followed =
+          followed.omitting(
+              List.of(
+                  "request ids of function calls are not copied; upgrade the standby, and start the replicator again: "
+                      + standby.receiptRefusal()));
+    }
     return refusal.isEmpty()
         ? followed
         : followed.unfollowed().withCaveats(List.of("raw keys are not copied: " + refusal));
@@ -60,7 +73,7 @@ final class RawFollower {
   /// Returns only if the primary refuses the watch. After any failure, a request may still be on
   /// its way to the standby, so the next run needs another token.
   void run() {
-    var options = RawWatchOptions.fromNow().withSnapshot();
+    var options = RawWatchOptions.fromNow().withSnapshotAndReceipts(applier::addReceipt);
     try (applier;
         var watch =
             replication.retry(

@@ -1,28 +1,29 @@
 package dev.cairn.tools.replicate;
 
+import com.google.common.collect.Iterators;
+import com.google.common.collect.Lists;
+import dev.cairn.base.bytes.Batches;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.KeyValue;
 import dev.cairn.client.Range;
+import dev.cairn.client.routing.BatchGetParts;
 import dev.cairn.tools.io.ErrorLine;
 import java.util.HashSet;
 import java.util.Optional;
-import java.util.stream.Gatherers;
 
-/// Finds a raw key that only one cluster has, for a standby whose raw keys are not followed.
+/// Finds a raw pair that only the primary has, for a standby whose raw keys are not followed.
 final class RawKeyCheck {
-  private static final int BATCH_KEYS = 64;
-
   private RawKeyCheck() {}
 
-  /// A warning for the operator; empty if the standby has every raw key of the primary.
+  /// The problem; empty if the standby has every raw pair of the primary.
   static Optional<String> run(CairnClient primary, CairnClient standby) {
     try {
       return findMissing(primary, standby)
           .map(key ->
-              "the primary has raw keys that the standby lacks, such as %s. They are not replicated; copy them with 'cairn export' and 'cairn import' before you empty the primary"
+              "the primary has raw keys that the standby lacks, such as %s. Run a replicator that can fence the standby, or copy them with 'cairn export' and 'cairn import'"
                   .formatted(key));
     } catch (CairnException e) {
       return Optional.of(
@@ -31,22 +32,22 @@ final class RawKeyCheck {
     }
   }
 
-  /// A raw key of `first` that `second` lacks.
+  /// A raw key of `first` that `second` lacks, or has with another value.
   private static Optional<Key> findMissing(CairnClient first, CairnClient second) {
     boolean isApiV1 = first.txn().context().codec().prefix().isEmpty();
-    var batches =
-        first.raw().scanKeys(Range.all()).stream()
-            .map(KeyValue::key)
-            .filter(key -> !isApiV1 || !isVersionKey(key))
-            .gather(Gatherers.windowFixed(BATCH_KEYS))
-            .iterator();
-    while (batches.hasNext()) {
-      var keys = batches.next();
-      var present = new HashSet<Key>();
-      second.raw().batchGet(keys).forEach(pair -> present.add(Key.of(pair.key())));
-      var missing = keys.stream().map(Key::of).filter(key -> !present.contains(key)).findFirst();
-      if (missing.isPresent()) {
-        return missing;
+    var pairs =
+        Iterators.filter(
+            first.raw().scan(Range.all()).iterator(),
+            pair -> !isApiV1 || !isVersionKey(pair.key()));
+    for (var batch : Batches.of(pairs, pair -> (long) pair.key().length + pair.value().length)) {
+      for (var part :
+          BatchGetParts.of(
+              batch, some -> second.raw().batchGet(Lists.transform(some, KeyValue::key)))) {
+        var present = new HashSet<>(part.found());
+        var missing = part.keys().stream().filter(pair -> !present.contains(pair)).findFirst();
+        if (missing.isPresent()) {
+          return missing.map(pair -> Key.of(pair.key()));
+        }
       }
     }
     return Optional.empty();

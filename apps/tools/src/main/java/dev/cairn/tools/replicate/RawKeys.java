@@ -5,17 +5,22 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.client.Range;
+import dev.cairn.client.error.RejectedException;
+import dev.cairn.client.internal.raw.FunctionCommands;
 import dev.cairn.client.internal.raw.RawCommands;
 import dev.cairn.client.internal.raw.RawExecutor;
 import dev.cairn.client.internal.raw.RawOptions;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.ScanCursor;
+import dev.cairn.tools.io.ErrorLine;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import kvproto.cairnpb.CallReceipt;
 import kvproto.kvrpcpb.KvPair;
 import org.jspecify.annotations.Nullable;
 
@@ -30,16 +35,20 @@ final class RawKeys implements RawApplier.Target {
   private final KeyCodec codec;
   private final RawCommands commands;
   private final RawExecutor executor;
+  private final FunctionCommands functions;
+  private volatile String receiptRefusal = "";
 
   /// @param token of the fence that its writes pass, or 0
   RawKeys(Site site, String keyspace, long token) {
     var client = site.client(keyspace);
-    var connection = site.connection();
+    // Unlike the site's own, it reaches a keyspace in any state.
+    var connection = client.connection();
     this.codec =
         (keyspace.equals(Site.NO_KEYSPACE) ? KeyCodec.RAW : KeyCodec.raw(Site.keyspaceId(client)))
             .inCluster(client.txn().context().codec().clusterId())
             .withFenceToken(token);
     this.commands = new RawCommands(connection, codec);
+    this.functions = new FunctionCommands(connection, codec, connection.timeout());
     this.executor =
         new RawExecutor(
             connection.router(), new RawOptions(connection.timeout(), REQUEST_TIMEOUT, false));
@@ -116,6 +125,21 @@ final class RawKeys implements RawApplier.Target {
   @Override
   public void deleteRange(Range range) {
     executor.await(commands.deleteRange(cursor(range)));
+  }
+
+  /// The keys still go to stores that refuse receipts, as those of release 0.5 do.
+  @Override
+  public void writeReceipts(List<CallReceipt> receipts) {
+    try {
+      functions.copyReceipts(receipts);
+    } catch (RejectedException e) {
+      receiptRefusal = ErrorLine.of(e);
+    }
+  }
+
+  /// Why some receipts were not written; empty if all were.
+  String receiptRefusal() {
+    return receiptRefusal;
   }
 
   private ScanCursor cursor(Range range) {

@@ -15,14 +15,35 @@ import java.util.function.Supplier;
 ///
 /// @param bufferBytes the memory for sorting changes, which the keyspaces share
 /// @param gcTtl for how long after the last progress the primary's GC is held
+/// @param allowsUnfenced whether to go on if a cluster cannot be fenced
 /// @param reports takes lines of progress, from any thread
 public record Replication(
-    Site primary, Site standby, long bufferBytes, Duration gcTtl, Consumer<String> reports) {
+    Site primary,
+    Site standby,
+    long bufferBytes,
+    Duration gcTtl,
+    boolean allowsUnfenced,
+    Consumer<String> reports) {
   private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
 
   public Replication {
     if (standby.identity().equals(primary.identity())) {
       throw new RejectedException("--from and --to are the same cluster and keyspace", null);
+    }
+  }
+
+  /// Throws [RejectedException] unless the operator has accepted a cluster without a fence.
+  ///
+  /// @param cluster "primary" or "standby"
+  void requireAllowedUnfenced(String cluster, String cause) {
+    if (!allowsUnfenced) {
+      throw new RejectedException(
+          "cannot fence the %s: %s. With roles, use admin certificates for both clusters. With --allow-unfenced, nothing keeps clients away from the %1$s%s"
+              .formatted(
+                  cluster,
+                  cause,
+                  cluster.equals("standby") ? ", and only transactional keys are copied" : ""),
+          null);
     }
   }
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// state    = "cairn-replication " ("1 " position [" gap"] | "2 " position "\n" details ["\n" value])
 /// position = primary " " checkpoint " " ("complete" | "copying:" hex)
 /// details  = {"gap"?, "difference"?, "heartbeat"?: {"primary", "standby", "obstacle", "failed"},
-///             "coverage"?: {"raw", "rawCheckpoint", "caveats"}}
+///             "coverage"?: {"raw", "rawCheckpoint", "caveats", "omissions"?}}
 /// ```
 ///
 /// @param primary see [Standby#identity]

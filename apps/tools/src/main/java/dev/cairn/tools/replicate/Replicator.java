@@ -26,20 +26,13 @@ public final class Replicator {
   private final Site standby;
   private final boolean replacesRawKeys;
   private final Set<String> reported = new HashSet<>();
+  private final OwnerSilence silence = new OwnerSilence();
 
   /// False once it has seen a standby, which it must not begin again after a cut-over.
   private boolean isNew = true;
 
   private @Nullable Claim last;
   private @Nullable ByteString userValue;
-
-  /// The standby's timestamp in the last write of another owner, and when that was first seen.
-  private long ownersLastTs;
-
-  private long ownersLastNanos;
-
-  /// Doubles with each takeover, so that two replicators cannot keep interrupting a long write.
-  private long silenceMillis = StandbyStatus.SILENCE_MILLIS_MAX;
 
   /// @param replacesRawKeys whether raw keys that no replicator has written may be deleted
   public Replicator(Replication replication, boolean replacesRawKeys) {
@@ -79,9 +72,18 @@ public final class Replicator {
     boolean mayBegin = isNew && states.isEmpty();
     var claim = claim(fence, states, mayBegin);
     if (claim.isPresent()) {
+      // Such a session only makes the site a standby. The next one fences it.
+      boolean onlyBegins =
+          replacesRawKeys
+              && states.isEmpty()
+              && !claim.get().isFenced()
+              && Claim.besideOwnRawKeys(standby, fence, states).isPresent();
+      if (!claim.get().isFenced() && !onlyBegins) {
+        replication.requireAllowedUnfenced("standby", claim.get().fence().unavailable());
+      }
       isNew = false;
       last = claim.get();
-      follow(claim.get(), mayBegin || claim.get().isFenced());
+      follow(claim.get(), mayBegin || claim.get().isFenced(), onlyBegins);
     }
     return false;
   }
@@ -99,7 +101,14 @@ public final class Replicator {
     var note =
         new FenceNote(
             FenceNote.Phase.FOLLOWING, replication.primary().identity(), standby.timestamp());
-    return Claim.take(standby, fence, note, () -> requireStandby(fence, states, mayBegin));
+    return Claim.take(
+        standby,
+        fence,
+        note,
+        () -> {
+          requireStandby(fence, states, mayBegin);
+          StandbyChecks.requireNoOwnDefinitions(replication, fence, states);
+        });
   }
 
   private static boolean isCutOver(Fence fence, Map<String, ReplicationState> states) {
@@ -139,25 +148,24 @@ public final class Replicator {
             .flatMap(state -> Stream.ofNullable(state.heartbeat()))
             .mapToLong(Heartbeat::standbyTs)
             .reduce(note.timestamp(), Math::max);
-    // By this host's clock, since a cut-over may advance the standby's timestamps.
-    if (sign != ownersLastTs) {
-      ownersLastTs = sign;
-      ownersLastNanos = System.nanoTime();
-    } else if (System.nanoTime() - ownersLastNanos >= silenceMillis * 1_000_000) {
-      silenceMillis *= 2;
+    if (silence.isTooLong(fence.token(), sign, System.nanoTime())) {
       return Optional.empty();
     }
     return Optional.of(
         isCuttingOver ? "a cut-over has the standby" : "another replicator has the standby");
   }
 
-  private void follow(Claim claim, boolean mayBegin) {
+  private void follow(Claim claim, boolean mayBegin, boolean onlyBegins) {
     reported.clear();
     try (var session = new Session(replication, claim, mayBegin, replacesRawKeys)) {
       long checkDue = System.nanoTime();
       long confirmDue = checkDue + CONFIRM_NANOS;
       while (!hasEnded(session)) {
-        session.allCaveats().forEach(caveat -> reportOnce("cairn: " + caveat));
+        if (!onlyBegins) {
+          session.allCaveats().forEach(caveat -> reportOnce("cairn: " + caveat));
+        } else if (!standby.states().isEmpty()) {
+          return;
+        }
         if (claim.isFenced() && System.nanoTime() - checkDue >= 0) {
           checkDue = System.nanoTime() + CLAIM_CHECK_NANOS;
           if (!replication.retry(claim::isCurrent)) {

@@ -34,9 +34,12 @@ record Retirement(Replication replication) {
           null);
     }
     boolean isReversed = seen.has(WriteFence.Reason.STANDBY);
+    if (!reverses && (isReversed || note.phase() == FenceNote.Phase.CHOSEN_WITH_REVERSAL)) {
+      throw new RejectedException("it was begun as a reversal, so add --reverse", null);
+    }
     if (!isReversed) {
-      var retired = replace(seen, FenceNote.Phase.RETIRED);
-      isReversed = reverses || note.phase() == FenceNote.Phase.CHOSEN_WITH_REVERSAL;
+      isReversed = reverses;
+      var retired = replace(seen, FenceNote.Phase.RETIRED, isReversed ? 0 : note.timestamp());
       if (isReversed) {
         reverse(retired, checkpoint);
       }
@@ -47,16 +50,26 @@ record Retirement(Replication replication) {
           "start a replicator in the other direction. The new primary's GC is held for it until --gc-ttl has passed");
       return "the old primary is a standby of the new one";
     }
-    warnings.accept(
-        "the old primary refuses writes until you run '%s' on it".formatted(slot.removal()));
+    warnings.accept(confirmFence(replication.primary()));
     return "the replication has ended, and the old primary stays fenced";
   }
 
-  private Fence replace(Fence seen, FenceNote.Phase phase) {
+  /// Waits for a fence that also refuses reads, and returns what it has observed.
+  static String confirmFence(Site old) {
+    var slot = old.fence();
+    var unconfirmed = slot.confirm();
+    if (unconfirmed.isPresent()) {
+      return "the old primary has a fence, but may still serve clients: " + unconfirmed.get();
+    }
+    return "the old primary refuses writes, and from release 0.6 also reads and watches, until you run '%s' on it"
+        .formatted(slot.removal());
+  }
+
+  private Fence replace(Fence seen, FenceNote.Phase phase, long lastTs) {
     return replication
         .primary()
         .fence()
-        .replace(seen, new FenceNote(phase, replication.standby().identity()))
+        .replace(seen, new FenceNote(phase, replication.standby().identity()), lastTs)
         .orElseThrow(
             () -> new RejectedException("another command has changed the primary's fence", null));
   }
@@ -83,7 +96,7 @@ record Retirement(Replication replication) {
                 Coverage.followedUpTo(checkpoint)));
       }
     }
-    var _ = replace(retired, FenceNote.Phase.IDLE);
+    var _ = replace(retired, FenceNote.Phase.IDLE, 0);
     var _ = primary.fence().confirm();
   }
 

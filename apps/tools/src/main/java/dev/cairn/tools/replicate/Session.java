@@ -20,7 +20,6 @@ final class Session implements AutoCloseable {
   private static final Duration STEP = Duration.ofMillis(20);
   private static final long DEFINITIONS_INTERVAL_NANOS = 1_000_000_000L;
   private static final long STOP_NANOS = 1_000_000_000L;
-  private static final long BUFFER_BYTES_MIN = 8 << 20;
 
   private final Replication replication;
   private final Claim claim;
@@ -29,6 +28,7 @@ final class Session implements AutoCloseable {
   private final Map<String, KeyspaceCopy> copies = new ConcurrentSkipListMap<>();
   private final Worker finder;
   private volatile List<String> definitionCaveats = List.of();
+  private volatile List<String> omissions = List.of();
   private volatile long definitionsTs;
   private volatile long awaitedTs;
   private volatile boolean isStopping;
@@ -48,9 +48,10 @@ final class Session implements AutoCloseable {
     while (true) {
       long awaited = awaitedTs;
       long due = System.nanoTime() + DEFINITIONS_INTERVAL_NANOS;
-      var result = replication.retry(definitions::run);
+      var result = replication.retry(() -> definitions.run(this::follow));
       definitionCaveats = result.caveats();
-      follow(result.keyspaces());
+      omissions = result.omissions();
+
       definitionsTs = result.isComplete() ? awaited : 0;
       while (awaited == awaitedTs && System.nanoTime() - due < 0) {
         Worker.pause(STEP);
@@ -63,8 +64,7 @@ final class Session implements AutoCloseable {
       Objects.requireNonNull(copies.remove(archived)).close();
       replication.gcHold(archived).release();
     }
-    long total = replication.bufferBytes();
-    long share = Math.max(Math.min(total, BUFFER_BYTES_MIN), total / Math.max(1, keyspaces.size()));
+    var share = MemoryShare.of(replication.bufferBytes(), keyspaces.size());
     for (var keyspace : keyspaces) {
       if (!copies.containsKey(keyspace)) {
         copies.put(keyspace, new KeyspaceCopy(replication, this, keyspace, share));
@@ -99,9 +99,15 @@ final class Session implements AutoCloseable {
     return Stream.concat(claim.caveat().stream(), definitionCaveats.stream()).toList();
   }
 
-  /// The same, and what it cannot do in single keyspaces.
+  /// The definitions and revocations that the standby lacks.
+  List<String> omissions() {
+    return omissions;
+  }
+
+  /// Its caveats and omissions, and those of single keyspaces.
   Set<String> allCaveats() {
     var all = new LinkedHashSet<>(caveats());
+    all.addAll(omissions);
     copies.values().forEach(copy -> all.addAll(copy.coverage().caveats()));
     return all;
   }
@@ -162,7 +168,7 @@ final class Session implements AutoCloseable {
             + replication.standby().label(entry.getKey());
       }
     }
-    return definitionCaveats.isEmpty() ? "it has not begun" : String.join("; ", definitionCaveats);
+    return omissions.isEmpty() ? "it has not begun" : String.join("; ", omissions);
   }
 
   /// Gives the transactions in progress a moment, since an interrupted one leaves its locks.

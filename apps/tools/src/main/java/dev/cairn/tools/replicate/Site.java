@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -35,26 +36,32 @@ public final class Site implements AutoCloseable {
   static final String NO_KEYSPACE = "";
   private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(10);
 
+  /// Any token lets a client read an old primary. The tokens of fences are odd, so it cannot write.
+  static final long READ_TOKEN = 2;
+
   private final ClusterConnection connection;
   private final JsonHttpClient http;
   private final PdHttpClient pdHttp;
+  private final ClusterRevocations revocations;
   private final Supplier<CairnClientBuilder> builders;
   private final String keyspace;
   private final Map<String, CairnClient> clients = new ConcurrentHashMap<>();
   private final Supplier<Boolean> hasAllKeyspaces = Suppliers.memoize(this::probe);
   private volatile GetDefinitionsResponse definitions = GetDefinitionsResponse.getDefaultInstance();
 
-  /// Takes over `connection` and `http`.
+  /// Takes over `connection`, `http` and `revocations`.
   ///
   /// @param keyspace null for the whole cluster
   public Site(
       List<String> pd,
       ClusterConnection connection,
       JsonHttpClient http,
+      ClusterRevocations revocations,
       Supplier<CairnClientBuilder> builders,
       @Nullable String keyspace) {
     this.connection = connection;
     this.http = http;
+    this.revocations = revocations;
     this.pdHttp = new PdHttpClient(pd, http);
     this.builders = builders;
     this.keyspace = keyspace == null ? NO_KEYSPACE : keyspace;
@@ -66,6 +73,10 @@ public final class Site implements AutoCloseable {
 
   PdHttpClient pdHttp() {
     return pdHttp;
+  }
+
+  ClusterRevocations revocations() {
+    return revocations;
   }
 
   /// Waits until all servers that answer enforce the current fences. Returns the others' names.
@@ -80,6 +91,11 @@ public final class Site implements AutoCloseable {
   /// The keyspace that the user has named, or [#NO_KEYSPACE].
   String keyspace() {
     return keyspace;
+  }
+
+  /// PD's current record of the keyspace that the user has named.
+  KeyspaceMeta meta() {
+    return connection.awaitPd(connection.pd().keyspace(keyspace), connection.timeout());
   }
 
   boolean isWholeCluster() {
@@ -130,18 +146,21 @@ public final class Site implements AutoCloseable {
 
   /// PD's current keyspaces, functions, quotas and other definitions.
   GetDefinitionsResponse definitions() {
+    return findDefinitions()
+        .orElseThrow(() ->
+            new RejectedException(
+                "PD cannot list its keyspaces, functions and quotas; upgrade it, or name a --keyspace",
+                null));
+  }
+
+  /// Empty if PD's release has none.
+  Optional<GetDefinitionsResponse> findDefinitions() {
     var known = definitions;
-    var current =
+    var found =
         PdClient.await(definitionsClient().get(known.getDigest()))
-            .orElseThrow(() ->
-                new RejectedException(
-                    "PD cannot list its keyspaces, functions and quotas; upgrade it, or name a --keyspace",
-                    null));
-    if (current.getDigest().equals(known.getDigest())) {
-      return known;
-    }
-    definitions = current;
-    return current;
+            .map(current -> current.getDigest().equals(known.getDigest()) ? known : current);
+    found.ifPresent(current -> definitions = current);
+    return found;
   }
 
   DefinitionsClient definitionsClient() {
@@ -150,13 +169,13 @@ public final class Site implements AutoCloseable {
         PdRetries.forJob(connection.timeout(), connection.router().attemptTimeout()));
   }
 
-  /// A client without a fence's token, which this site closes.
+  /// A client that only reads, which this site closes.
   CairnClient client(String name) {
     var known = clients.get(name);
     if (known != null) {
       return known;
     }
-    var opened = connect(name, 0);
+    var opened = connect(name, READ_TOKEN);
     var first = clients.putIfAbsent(name, opened);
     if (first == null) {
       return opened;
@@ -173,7 +192,7 @@ public final class Site implements AutoCloseable {
     if (name.equals(NO_KEYSPACE)) {
       return builder.apiVersion(ApiVersion.V1).connect();
     }
-    return (isWholeCluster() ? builder.allowDisabledKeyspace() : builder).keyspace(name).connect();
+    return builder.allowDisabledKeyspace().keyspace(name).connect();
   }
 
   /// The cluster id and, if the user has named a keyspace, its prefix.
@@ -215,7 +234,8 @@ public final class Site implements AutoCloseable {
   @Override
   public void close() {
     try (connection;
-        http) {
+        http;
+        revocations) {
       clients.values().forEach(CairnClient::close);
     }
   }

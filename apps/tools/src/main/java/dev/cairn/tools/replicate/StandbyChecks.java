@@ -9,6 +9,9 @@ import java.util.Set;
 /// The checks that keep a command from fencing or overwriting a cluster that is not the primary's
 /// standby. Each throws [RejectedException].
 final class StandbyChecks {
+  /// Begins the caveat by which releases 0.4 and 0.5 named a definition of the standby's own.
+  private static final String KEPT_DEFINITION = "the standby keeps ";
+
   private StandbyChecks() {}
 
   /// Requires that the standby's fence and every keyspace with progress name this primary.
@@ -48,6 +51,31 @@ final class StandbyChecks {
       throw new RejectedException(
           "the cluster of --to was cut over from this primary, and a new standby must be empty and unused",
           null);
+    }
+    var standby = replication.standby();
+    // Only a cluster that asks for certificates can have roles.
+    if (standby.hasAllKeyspaces() && standby.revocations().list().isPresent()) {
+      KeyspaceIds.requireNoOthers(primary.definitions(), standby.definitions());
+    }
+  }
+
+  /// Requires that a cluster has no functions or quotas of its own when it becomes a standby. From
+  /// then on, it loses those that the primary deletes.
+  static void requireNoOwnDefinitions(
+      Replication replication, Fence fence, Map<String, ReplicationState> states) {
+    boolean mayHaveOwn =
+        !fence.isSet()
+            || states.values().stream()
+                .flatMap(state -> state.coverage().caveats().stream())
+                .anyMatch(caveat -> caveat.startsWith(KEPT_DEFINITION));
+    if (mayHaveOwn && replication.standby().isWholeCluster() && fence.unavailable().isEmpty()) {
+      var own = DefinitionCopy.findExtra(replication);
+      if (own.isPresent()) {
+        throw new RejectedException(
+            "the cluster of --to has %s, which the primary lacks. Add it to the primary, or delete it"
+                .formatted(own.get()),
+            null);
+      }
     }
   }
 

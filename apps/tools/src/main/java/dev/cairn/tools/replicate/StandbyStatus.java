@@ -102,6 +102,9 @@ final class StandbyStatus {
       return Optional.of(
           "raw keys have stopped at " + ReplicationState.describe(coverage.rawCheckpoint()));
     }
+    if (!coverage.omissions().isEmpty()) {
+      return Optional.of("incomplete: " + coverage.omissions().getFirst());
+    }
     long oldest =
         hasRawLag() ? Math.min(state.checkpoint(), coverage.rawCheckpoint()) : state.checkpoint();
     return lagMillis(beat, oldest) > LAG_MILLIS_MAX ? Optional.of("lagging") : Optional.empty();

@@ -15,7 +15,7 @@ final class TxnFollower {
   private final Replication replication;
   private final String keyspace;
   private final Standby standby;
-  private final long bufferBytes;
+  private final MemoryShare memory;
   private final Owner owner;
   private final PrimaryHistory history;
   private final GcHold gc;
@@ -45,11 +45,11 @@ final class TxnFollower {
   }
 
   TxnFollower(
-      Replication replication, String keyspace, Standby standby, long bufferBytes, Owner owner) {
+      Replication replication, String keyspace, Standby standby, MemoryShare memory, Owner owner) {
     this.replication = replication;
     this.keyspace = keyspace;
     this.standby = standby;
-    this.bufferBytes = bufferBytes;
+    this.memory = memory;
     this.owner = owner;
     this.history = replication.history(keyspace);
     this.gc = replication.gcHold(keyspace);
@@ -111,7 +111,7 @@ final class TxnFollower {
             primary.txn().timestamp(), replication.primary().connection().pd()::timestamp);
     var writer = new BatchWriter(standby, start, this::onWritten);
     try (writer;
-        var reader = new BatchReader(primary, start, bufferBytes)) {
+        var reader = new BatchReader(primary, start, memory)) {
       for (var from = start; ; ) {
         var batch = reader.next(writer::isBusy, () -> owner.isAwaited() || owner.isStopping());
         if (!writer.await() || owner.isStopping()) {

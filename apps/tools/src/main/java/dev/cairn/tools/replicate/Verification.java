@@ -17,8 +17,7 @@ record Verification(Replication replication, String keyspace) {
   private static final Duration WRITE_PAUSE = Duration.ofMillis(200);
 
   /// @param changingRawKeys those that changed too often to be compared
-  /// @param hasRawKeys whether raw keys were compared
-  record Counts(long keys, boolean hasRawKeys, long rawKeys, long changingRawKeys) {}
+  record Counts(long keys, long rawKeys, long changingRawKeys) {}
 
   /// Throws [RejectedException] at the first difference.
   Counts run() {
@@ -45,7 +44,7 @@ record Verification(Replication replication, String keyspace) {
               ? stored.withDifference(null)
               : null);
     }
-    return new Counts(txn.equalKeys(), hasRawKeys, raw.equalKeys(), raw.changingKeys());
+    return new Counts(txn.equalKeys(), raw.equalKeys(), raw.changingKeys());
   }
 
   private void requireResumable(ReplicationState state) {

@@ -1,6 +1,7 @@
 package dev.cairn.tools.tidb;
 
 import dev.cairn.base.env.Interrupts;
+import dev.cairn.base.env.PrivateFiles;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.channel.HostPort;
@@ -73,10 +74,10 @@ public final class TidbProcess implements AutoCloseable {
   /// Starts TiDB without waiting for it; see [#awaitReady].
   public static TidbProcess start(Config config) {
     try {
-      var temp = Files.createDirectories(config.dir.toAbsolutePath().resolve("tmp"));
-      var log = config.log.toAbsolutePath();
-      Files.createDirectories(log.getParent());
-      long logStart = Files.exists(log) ? Files.size(log) : 0;
+      var temp = PrivateFiles.createDirectories(config.dir.toAbsolutePath().resolve("tmp"));
+      PrivateFiles.prepare(slowLog(temp));
+      var log = PrivateFiles.prepare(config.log.toAbsolutePath());
+      long logStart = Files.size(log);
       var builder =
           new ProcessBuilder(command(config, temp))
               .directory(config.dir.toFile())
@@ -105,8 +106,12 @@ public final class TidbProcess implements AutoCloseable {
             "--status=" + config.statusPort,
             "--socket=",
             "--temp-dir=" + temp,
-            "--log-slow-query=" + temp.resolveSibling("tidb-slow.log")));
+            "--log-slow-query=" + slowLog(temp)));
     return command;
+  }
+
+  private static Path slowLog(Path temp) {
+    return temp.resolveSibling("tidb-slow.log");
   }
 
   /// Starts a shell that kills `tidb` once its standard input, a pipe from this process, closes.

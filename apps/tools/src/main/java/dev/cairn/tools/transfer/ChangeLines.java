@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.cairn.client.ChangeSet;
 import dev.cairn.client.Range;
 import dev.cairn.client.RawChange;
-import org.jspecify.annotations.Nullable;
 
 /// Converts the sets of a watch, and the pairs of a scan, to JSON Lines. Bytes and timestamps are
 /// written as in an export.
@@ -80,11 +79,14 @@ public final class ChangeLines {
   }
 
   /// The line of a pair, without a line break.
-  public static String pair(byte[] key, byte @Nullable [] value) {
+  public static String pair(ExportLine.Pair pair, boolean withValue) {
     var line = JsonNodeFactory.instance.objectNode();
-    ExportFormat.putBytes(line, "key", key);
-    if (value != null) {
-      ExportFormat.putBytes(line, "value", value);
+    ExportFormat.putBytes(line, "key", pair.data().key());
+    if (withValue) {
+      ExportFormat.putBytes(line, "value", pair.data().value());
+    }
+    if (pair.expiresAt() != ExportLine.Pair.NEVER) {
+      line.put(ExportFormat.EXPIRES_AT, pair.expiresAt());
     }
     return line.toString();
   }

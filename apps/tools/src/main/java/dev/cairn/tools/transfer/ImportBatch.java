@@ -6,6 +6,7 @@ import dev.cairn.client.CairnClient;
 import dev.cairn.client.KeyValue;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.error.UndeterminedException;
+import dev.cairn.client.internal.raw.RawExpiry;
 import dev.cairn.client.internal.transport.Futures;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -158,8 +159,11 @@ final class ImportBatch {
         writes.add(
             expiresAt == ExportLine.Pair.NEVER
                 ? raw.batchPut(group)
-                : raw.batchPut(
-                    group, Duration.ofSeconds(Math.max(1, expiresAt - nowSeconds.getAsLong())))));
+                : raw.batchPutUntil(
+                    group,
+                    new RawExpiry(
+                        Duration.ofSeconds(Math.max(1, expiresAt - nowSeconds.getAsLong())),
+                        expiresAt))));
     Futures.await(CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new)));
   }
 }

@@ -2,11 +2,13 @@ package dev.cairn.tools.transfer;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Reads JSON Lines, a JSON array or CSV, whichever the first line shows.
 final class ImportRecords {
   private final LineReader lines;
+  private final Consumer<String> warnings;
   private @Nullable Format format;
 
   /// The records of one format.
@@ -18,7 +20,8 @@ final class ImportRecords {
     long line();
   }
 
-  ImportRecords(InputStream in) {
+  ImportRecords(InputStream in, Consumer<String> warnings) {
+    this.warnings = warnings;
     this.lines = new LineReader(in);
   }
 
@@ -37,7 +40,7 @@ final class ImportRecords {
     format =
         first.stripLeading().startsWith("[")
             ? new JsonArrayRecords(new RecordText(first, lines))
-            : new CsvRecords(first, lines);
+            : new CsvRecords(first, lines, warnings);
     return format.next();
   }
 

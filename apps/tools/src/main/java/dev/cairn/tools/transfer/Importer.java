@@ -8,6 +8,7 @@ import dev.cairn.tools.io.ErrorLine;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -47,8 +48,8 @@ public final class Importer {
   }
 
   /// Imports `in`. A [CairnException] names the line and says what has been imported.
-  public void run(InputStream in) {
-    var lines = new ImportRecords(in);
+  public void run(InputStream in, Consumer<String> warnings) {
+    var lines = new ImportRecords(in, warnings);
     try {
       for (var line = lines.next(); line != null; line = lines.next()) {
         accept(line, lines.line());

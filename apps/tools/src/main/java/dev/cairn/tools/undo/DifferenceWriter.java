@@ -13,9 +13,7 @@ public interface DifferenceWriter {
     /// A write after the start has left the wanted value, as that of an interrupted run does.
     ALREADY_WANTED,
     /// A write after the start has left another value, which stays.
-    KEPT,
-    /// The store refuses the write, and would do so again.
-    REFUSED;
+    KEPT;
 
     /// The outcome for a key that was written after the start, and now has `value`.
     static Outcome ofLaterWrite(Difference difference, @Nullable ByteString value) {

@@ -9,14 +9,12 @@ public final class KeyCounts {
   private long deleted;
   private long alreadyWanted;
   private long kept;
-  private long refused;
 
   void add(Difference difference, Outcome outcome) {
     switch (outcome) {
       case WRITTEN -> addWritten(difference.kind());
       case ALREADY_WANTED -> alreadyWanted++;
       case KEPT -> kept++;
-      case REFUSED -> refused++;
     }
   }
 
@@ -50,13 +48,8 @@ public final class KeyCounts {
     return kept;
   }
 
-  /// See [Outcome#REFUSED].
-  public long refused() {
-    return refused;
-  }
-
   /// The number of differences.
   public long total() {
-    return restored + changed + deleted + alreadyWanted + kept + refused;
+    return restored + changed + deleted + alreadyWanted + kept;
   }
 }

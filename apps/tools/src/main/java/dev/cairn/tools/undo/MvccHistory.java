@@ -8,15 +8,23 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.history.HistoryBreak;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.CairnClient;
+import dev.cairn.client.Change;
 import dev.cairn.client.Range;
+import dev.cairn.client.WatchOptions;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.net.placement.BreakClient;
 import dev.cairn.net.placement.PdClient;
+import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /// The versions that the stores have of a range of transactional keys.
 public record MvccHistory(CairnClient client, PdClient pd, Range range) {
+  private static final long WATCH_BUFFER_BYTES = 16 << 20;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
   /// The stored forms of the keys in a range that is not empty.
   public static KeyRange storedRange(KeyCodec codec, Range range) {
     var end =
@@ -65,6 +73,35 @@ public record MvccHistory(CairnClient client, PdClient pd, Range range) {
                     ByteString.copyFrom(pair.key()),
                     ByteString.copyFrom(pair.value()),
                     Pair.NEVER));
+  }
+
+  /// Passes on the puts after `fromTs` and up to `toTs`, oldest first.
+  public void readPuts(long fromTs, long toTs, Consumer<List<Pair>> sink) {
+    var options =
+        WatchOptions.from(fromTs).withLargeCommitsInParts().withBufferBytes(WATCH_BUFFER_BYTES);
+    try (var watch = client.watch(range, options)) {
+      var context = client.txn().context();
+      var deadline = context.router().deadlineIn(context.timeout());
+      while (watch.checkpoint().orElse(fromTs) < toTs) {
+        var set = watch.poll(POLL_INTERVAL).orElse(null);
+        var obstacle = set == null ? watch.obstacle() : Optional.<String>empty();
+        if (obstacle.isEmpty()) {
+          deadline = context.router().deadlineIn(context.timeout());
+        } else if (deadline.expired()) {
+          fail("cannot read the changes of the range: " + obstacle.get());
+        }
+        if (set != null && set.timestamp() <= toTs) {
+          sink.accept(set.changes().stream().flatMap(one -> toPair(one).stream()).toList());
+        }
+      }
+    }
+  }
+
+  private static Optional<Pair> toPair(Change change) {
+    return change
+        .value()
+        .map(value ->
+            new Pair(ByteString.copyFrom(change.key()), ByteString.copyFrom(value), Pair.NEVER));
   }
 
   /// A writer that keeps every write after `startTs`. It fails once the state at that time or at

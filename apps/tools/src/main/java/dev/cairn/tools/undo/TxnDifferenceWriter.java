@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import dev.cairn.client.KvReader;
 import dev.cairn.client.KvTransaction;
 import dev.cairn.client.Transactions;
+import dev.cairn.client.routing.BatchGetParts;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,22 +22,18 @@ record TxnDifferenceWriter(Transactions transactions, long startTs, Runnable che
   @Override
   public List<Outcome> write(List<Difference> batch) {
     // Keys that are seen to be in use are not locked at all.
-    var latest = read(transactions.snapshot(), batch);
-    var candidates = withStartValue(batch, latest);
-    Set<ByteString> written =
-        candidates.isEmpty()
-            ? Set.of()
-            : transactions.transactPessimistic(transaction -> write(transaction, candidates));
-    return batch.stream()
-        .map(one ->
-            written.contains(one.key())
-                ? Outcome.WRITTEN
-                : Outcome.ofLaterWrite(one, latest.get(one.key())))
-        .toList();
+    var outcomes = new HashMap<ByteString, Outcome>();
+    var candidates = withStartValue(transactions.snapshot(), batch, outcomes);
+    if (!candidates.isEmpty()) {
+      transactions
+          .transactPessimistic(transaction -> write(transaction, candidates))
+          .forEach(key -> outcomes.put(key, Outcome.WRITTEN));
+    }
+    return batch.stream().map(one -> Objects.requireNonNull(outcomes.get(one.key()))).toList();
   }
 
   private Set<ByteString> write(KvTransaction transaction, List<Difference> candidates) {
-    var unchanged = withStartValue(candidates, read(transaction, candidates));
+    var unchanged = withStartValue(transaction, candidates, new HashMap<>());
     var codec = transactions.context().codec();
     var wireKeys = unchanged.stream().map(one -> codec.toWire(one.key())).toList();
     var writtenLater = transactions.context().client().writtenAfter(startTs, wireKeys);
@@ -57,11 +55,22 @@ record TxnDifferenceWriter(Transactions transactions, long startTs, Runnable che
     return written;
   }
 
+  /// A later value may be far larger than those of the difference, so none is kept.
+  ///
+  /// @param unwritten gets the outcome of each key if it is left as it is
   private static List<Difference> withStartValue(
-      List<Difference> differences, Map<ByteString, ByteString> values) {
-    return differences.stream()
-        .filter(one -> Objects.equals(values.get(one.key()), one.startValue()))
-        .toList();
+      KvReader reader, List<Difference> differences, Map<ByteString, Outcome> unwritten) {
+    var unchanged = new ArrayList<Difference>();
+    for (var part : BatchGetParts.of(differences, some -> read(reader, some))) {
+      for (var one : part.keys()) {
+        var latest = part.found().get(one.key());
+        unwritten.put(one.key(), Outcome.ofLaterWrite(one, latest));
+        if (Objects.equals(latest, one.startValue())) {
+          unchanged.add(one);
+        }
+      }
+    }
+    return unchanged;
   }
 
   private static Map<ByteString, ByteString> read(KvReader reader, List<Difference> differences) {

@@ -2,12 +2,13 @@ package dev.cairn.tools.undo;
 
 import com.google.common.collect.Iterators;
 import com.google.protobuf.ByteString;
+import dev.cairn.base.bytes.Batches;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.error.UndeterminedException;
 import dev.cairn.tools.undo.DifferenceWriter.Outcome;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /// Changes a range from one state to another, in batches of bounded size. Blocking.
@@ -16,9 +17,6 @@ import java.util.function.Consumer;
 /// @param doneThrough the keys up to this one are left out; empty for none
 public record Undo(
     RangeState atStart, RangeState wanted, boolean missingOnly, ByteString doneThrough) {
-  private static final int BATCH_KEYS_MAX = 1024;
-  private static final long BATCH_BYTES_MAX = 1 << 20;
-
   /// Receives the number of differences in each finished batch, their size and the last key.
   public interface Progress {
     void advance(long keys, long bytes, ByteString lastKey);
@@ -55,7 +53,8 @@ public record Undo(
   }
 
   private boolean isSelected(Difference difference) {
-    return (!missingOnly || difference.kind() == Difference.Kind.RESTORE)
+    return !Objects.equals(difference.atStart(), difference.wanted())
+        && (!missingOnly || difference.kind() == Difference.Kind.RESTORE)
         && ByteString.unsignedLexicographicalComparator().compare(difference.key(), doneThrough)
             > 0;
   }
@@ -63,17 +62,11 @@ public record Undo(
   private void forEachBatch(Consumer<List<Difference>> action) {
     try (var later = atStart.pairs();
         var earlier = wanted.pairs()) {
-      var differences =
-          Iterators.filter(new Differences(later.iterator(), earlier.iterator()), this::isSelected);
-      while (differences.hasNext()) {
-        var batch = new ArrayList<Difference>();
-        long bytes = 0;
-        while (batch.size() < BATCH_KEYS_MAX && bytes < BATCH_BYTES_MAX && differences.hasNext()) {
-          batch.add(differences.next());
-          bytes += batch.getLast().bytes();
-        }
-        action.accept(batch);
-      }
+      var all =
+          Iterators.transform(
+              new KeyJoin(later.iterator(), earlier.iterator()),
+              row -> new Difference(row.key(), row.left(), row.right()));
+      Batches.of(Iterators.filter(all, this::isSelected), Difference::bytes).forEach(action);
     }
   }
 }

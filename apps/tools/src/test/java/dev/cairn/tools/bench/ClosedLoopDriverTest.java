@@ -79,9 +79,9 @@ final class ClosedLoopDriverTest {
       var puts = new LatencyRecorder();
       var callers =
           new ClosedLoopDriver(
-              target, new RawWorkloadSpec(1000, 8, 4, 0), puts, new LatencyRecorder(), 1);
+              target, new RawWorkloadSpec(1000, 16, 4, 0), puts, new LatencyRecorder(), 1);
       callers.load(7, Duration.ofMinutes(1));
-      assertThat(target.pairs).hasSize(1000).containsKeys("00000000", "00000999");
+      assertThat(target.pairs).hasSize(1000).containsKeys("bench-k/00000000", "bench-k/00000999");
       assertThat(puts.failures()).containsOnlyKeys("not_leader");
     }
   }
@@ -91,7 +91,8 @@ final class ClosedLoopDriverTest {
     try (var target = new MapTarget(1_000_000_000)) {
       var puts = new LatencyRecorder();
       var gets = new LatencyRecorder();
-      var callers = new ClosedLoopDriver(target, new RawWorkloadSpec(100, 8, 4, 50), puts, gets, 1);
+      var callers =
+          new ClosedLoopDriver(target, new RawWorkloadSpec(100, 16, 4, 50), puts, gets, 1);
       callers.load(3, Duration.ofMinutes(1));
       var left = callers.start(5, 1);
       while (target.operations.get() < 10_000) {
@@ -176,6 +177,6 @@ final class ClosedLoopDriverTest {
         .hasMessageContaining("--key-size 4 is too short for 100000 keys");
     assertThat(
             new String(new RawWorkloadSpec(100_000, 16, 1, 0).key(42), StandardCharsets.US_ASCII))
-        .isEqualTo("0000000000000042");
+        .isEqualTo("bench-k/00000042");
   }
 }

@@ -61,7 +61,7 @@ final class OpenLoopDriverTest {
 
   private OpenLoopDriver start(int perSecond, int timeoutMillis, int getPercent) {
     var pace = new OpenLoopDriver.Pace(perSecond, Duration.ofMillis(timeoutMillis));
-    var workload = new RawWorkloadSpec(100, 8, 4, getPercent);
+    var workload = new RawWorkloadSpec(100, 16, 4, getPercent);
     var driver = new OpenLoopDriver(target, workload, puts, gets, pace, () -> target.nanos);
     driver.start();
     return driver;

@@ -62,6 +62,18 @@ final class PdHttpClientTest {
   }
 
   @Test
+  void regionsArePassedOnBeforeTheirListEndsAndATruncatedListIsAnError() throws IOException {
+    var list = "{\"count\": 3, \"regions\": [{\"id\": 1, \"peers\": []}, {\"id\": 2}, ";
+    var client = new PdHttpClient(List.of(member(reply(503, "\"busy\""), reply(200, list))), http);
+    var ids = new ArrayList<Integer>();
+    assertThat(
+            catchThrowable(
+                () -> client.forEachRegion("/regions", one -> ids.add(one.path("id").asInt()))))
+        .hasMessageContaining("cannot read PD's response to /regions");
+    assertThat(ids).containsExactly(1, 2);
+  }
+
+  @Test
   void aFollowerThatCannotReachTheLeaderIsSkipped() throws IOException {
     var failed = reply(500, "Status: 500\nDescription: Internal Server Error\n");
     var client = new PdHttpClient(List.of(member(failed), member(reply(200, "7"))), http);

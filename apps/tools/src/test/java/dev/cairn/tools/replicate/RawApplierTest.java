@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import kvproto.cairnpb.CallReceipt;
 import org.junit.jupiter.api.Test;
 
 final class RawApplierTest {
@@ -20,7 +21,7 @@ final class RawApplierTest {
   private static final RawValue NEW = new RawValue(ByteString.copyFromUtf8("new"), 0);
 
   private final MemoryStandby standby = new MemoryStandby();
-  private final RawApplier applier = new RawApplier(standby, () -> {});
+  private final RawApplier applier = new RawApplier(standby, 8 << 20, () -> {});
   private final List<Long> checkpointsWithOldValue = new ArrayList<>();
 
   /// A standby with API V1, which notes each checkpoint that it has had together with [#OLD].
@@ -44,6 +45,9 @@ final class RawApplierTest {
       }
       changes.forEach((key, value) -> pairs.compute(key, (_, _) -> value.orElse(null)));
     }
+
+    @Override
+    public void writeReceipts(List<CallReceipt> receipts) {}
 
     @Override
     public void deleteRange(Range range) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.tso.Timestamps;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +55,8 @@ final class StandbyStatusTest {
             good.withCoverage(Coverage.followedUpTo(0)),
             "raw keys have stopped at ",
             good.withCoverage(Coverage.followedUpTo(WRITTEN).unfollowed()),
+            "incomplete: x; ",
+            good.withCoverage(Coverage.followedUpTo(WRITTEN).omitting(List.of("x"))),
             "the replicator has failed: x",
             good.withHeartbeat(new Heartbeat(WRITTEN, WRITTEN, "x", true)),
             "no replicator is known to run",

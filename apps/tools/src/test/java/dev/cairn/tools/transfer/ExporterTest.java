@@ -2,6 +2,7 @@ package dev.cairn.tools.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.client.internal.raw.RawExpiry;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -12,7 +13,8 @@ final class ExporterTest {
   @ParameterizedTest
   @ValueSource(longs = {9_999_999_999L, Long.MAX_VALUE, -1_800_000_000L})
   void aTtlBeyondTheRangeOfTheFormatNeverExpires(long seconds) {
-    assertThat(Exporter.expiresAt(Duration.ofSeconds(seconds), 1_800_000_000L))
+    assertThat(
+            ExpiringPairs.expiresAt(new RawExpiry(Duration.ofSeconds(seconds), 0), 1_800_000_000L))
         .isEqualTo(ExportLine.Pair.NEVER);
   }
 }

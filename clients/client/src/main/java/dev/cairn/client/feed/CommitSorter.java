@@ -29,6 +29,9 @@ final class CommitSorter {
   /// Commits go to a file only if they take one of this many shares of the buffer.
   private static final int SPILL_SHARES = 4;
 
+  /// Outcomes that wait for their prewrites may take one of this many shares.
+  private static final int EARLY_SHARES = 2;
+
   private final long bytesMax;
   private final SpilledCommits spilled;
   private final OldValueRepair oldValues = new OldValueRepair();
@@ -41,6 +44,7 @@ final class CommitSorter {
 
   private long prewriteBytes;
   private long commitBytes;
+  private long earlyBytes;
   private long horizon = Long.MAX_VALUE;
   private @Nullable IOException spillFailure;
 
@@ -89,6 +93,24 @@ final class CommitSorter {
       }
     }
     return removed;
+  }
+
+  /// Counts an outcome that its subscription keeps until the prewrite has come. Returns false if it
+  /// must be dropped instead, which lowers the horizon.
+  boolean reserveEarly(Row outcome) {
+    if (earlyBytes + size(outcome) > bytesMax / EARLY_SHARES && !isBeyondHorizon(outcome)) {
+      horizon = Math.min(horizon, outcome.getStartTs());
+    }
+    if (isBeyondHorizon(outcome)) {
+      return false;
+    }
+    earlyBytes += size(outcome);
+    makeRoom();
+    return true;
+  }
+
+  void releaseEarly(Collection<Row> outcomes) {
+    earlyBytes -= size(outcomes);
   }
 
   /// Forgets the prewrites of a subscription that has ended. An empty `high` is unbounded.
@@ -174,7 +196,7 @@ final class CommitSorter {
   }
 
   private void makeRoom() {
-    while (prewriteBytes + commitBytes > bytesMax) {
+    while (prewriteBytes + commitBytes + earlyBytes > bytesMax) {
       if (spillFailure == null && commitBytes >= bytesMax / SPILL_SHARES) {
         spill();
       } else if (prewrites.isEmpty()

@@ -12,7 +12,7 @@ final class OldValueRepair {
   /// The last such import of each key, until a later change of the key has been returned.
   private final Map<ByteString, Long> importTs = new HashMap<>();
 
-  private final Map<ByteString, ByteString> lastValues = new HashMap<>();
+  private final Map<ByteString, Row> lastRows = new HashMap<>();
 
   /// Takes each commit as it arrives.
   void onReceived(Row row) {
@@ -28,11 +28,18 @@ final class OldValueRepair {
     if (imported == null) {
       return row;
     }
-    var previous = lastValues.put(key, row.getValue());
+    var previous = lastRows.put(key, row);
     if (row.getCommitTs() > imported) {
       importTs.remove(key);
-      lastValues.remove(key);
+      lastRows.remove(key);
     }
-    return previous == null ? row : row.toBuilder().setOldValue(previous).build();
+    if (previous == null) {
+      return row;
+    }
+    return row.toBuilder()
+        .setOldValue(previous.getValue())
+        .setCairnHasEmptyOldValue(
+            previous.getOpType() == Row.OpType.PUT && previous.getValue().isEmpty())
+        .build();
   }
 }

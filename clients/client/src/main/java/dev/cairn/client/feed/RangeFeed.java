@@ -114,7 +114,7 @@ final class RangeFeed {
 
   /// The parts of the range that are furthest behind.
   List<Span.Gap> slowestParts(int count) {
-    return Stream.concat(gaps.stream(), spans().filter(Span::isInitialized).map(Span::keys))
+    return Stream.concat(gaps.stream(), spans().map(Span::keys))
         .sorted(Comparator.comparingLong(Span.Gap::position))
         .limit(count)
         .toList();
@@ -222,7 +222,10 @@ final class RangeFeed {
     if (span == null || !event.hasError()) {
       return span == null || span.onEvent(event);
     }
-    if (event.getError().hasCompatibility()) {
+    if (event.getError().getCompatibility().getCairnLastTs() > resolvedTs) {
+      // The watch fails only once its other Regions have sent their last changes too.
+      lastError = "the range was cut over, and some Regions have not sent their last changes";
+    } else if (event.getError().hasCompatibility()) {
       var obstacle = span.onRefused(event.getError().getCompatibility());
       lastError = "store " + span.target().store() + ": " + obstacle;
       router.invalidate(span.target().location());

@@ -36,13 +36,14 @@ public final class RawFeedReader {
       KeyCodec codec,
       FeedTransport transport,
       ScanCursor range,
-      Span.Start start) {
+      Span.Start start,
+      boolean withReceipts) {
     var keys =
         new RangeFeed.Keys(
             codec,
             true,
             "a range is being destroyed or recovered, or the stores cannot reach PD",
-            (gap, target) -> new RawSpan(gap, target, codec, this::add));
+            (gap, target) -> new RawSpan(gap, target, codec, withReceipts, this::add));
     this.feed = new RangeFeed(context, transport, keys, range, start);
     this.stall = new StallTimer(context.router().clock(), () -> {});
     this.startTs = start.position();
@@ -52,8 +53,13 @@ public final class RawFeedReader {
   ///
   /// @param now a new timestamp
   public static RawFeedReader withImages(
-      TxnContext context, KeyCodec codec, FeedTransport transport, ScanCursor range, long now) {
-    return new RawFeedReader(context, codec, transport, range, Span.Start.after(now));
+      TxnContext context,
+      KeyCodec codec,
+      FeedTransport transport,
+      ScanCursor range,
+      long now,
+      boolean withReceipts) {
+    return new RawFeedReader(context, codec, transport, range, Span.Start.after(now), withReceipts);
   }
 
   /// A reader of all later writes. It closes the transport and throws if it cannot subscribe to
@@ -62,7 +68,8 @@ public final class RawFeedReader {
   /// @param now a new timestamp
   public static RawFeedReader fromNow(
       TxnContext context, KeyCodec codec, FeedTransport transport, ScanCursor range, long now) {
-    var reader = new RawFeedReader(context, codec, transport, range, Span.Start.fromNow(now));
+    var reader =
+        new RawFeedReader(context, codec, transport, range, Span.Start.fromNow(now), false);
     var deadline = context.router().deadlineIn(context.timeout());
     try {
       while (reader.feed.skippingParts() > 0) {

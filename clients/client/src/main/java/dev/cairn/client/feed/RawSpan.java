@@ -16,12 +16,19 @@ import org.jspecify.annotations.Nullable;
 /// A subscription to raw keys. It passes their changes on as they arrive.
 final class RawSpan extends Span {
   private final KeyCodec codec;
+  private final boolean withReceipts;
   private final Consumer<RawEvent.Change> changes;
   private @Nullable RawPosition rawPosition;
 
-  RawSpan(Gap origin, Target target, KeyCodec codec, Consumer<RawEvent.Change> changes) {
+  RawSpan(
+      Gap origin,
+      Target target,
+      KeyCodec codec,
+      boolean withReceipts,
+      Consumer<RawEvent.Change> changes) {
     super(origin, target);
     this.codec = codec;
+    this.withReceipts = withReceipts;
     this.changes = changes;
     this.rawPosition = origin.start().rawPosition();
   }
@@ -30,6 +37,7 @@ final class RawSpan extends Span {
   void describe(ChangeDataRequest.Builder request) {
     var raw = request.setKvApi(ChangeDataRequest.KvAPI.RawKV).getCairnRawBuilder();
     raw.setApiVersion(codec.prefix().isEmpty() ? APIVersion.V1 : APIVersion.V2);
+    raw.setWithReceipts(withReceipts);
     if (rawPosition != null) {
       raw.setResumeAfter(rawPosition);
     }

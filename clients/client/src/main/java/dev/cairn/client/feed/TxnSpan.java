@@ -48,16 +48,14 @@ final class TxnSpan extends Span {
         if (isInitialized() || isComplete) {
           return settle(row);
         }
-        if (!sorter.isBeyondHorizon(row)) {
+        if (sorter.reserveEarly(row)) {
           early.add(row);
         }
       }
       case INITIALIZED -> {
         onInitialized();
         onSkipped.accept(row.getCairnSkippedTs());
-        boolean isMatched = early.stream().allMatch(this::settle);
-        early.clear();
-        return isMatched;
+        return takeEarly().stream().allMatch(this::settle);
       }
       case UNKNOWN, UNRECOGNIZED ->
           throw new RejectedException(
@@ -65,6 +63,13 @@ final class TxnSpan extends Span {
               null);
     }
     return true;
+  }
+
+  private List<Row> takeEarly() {
+    var taken = List.copyOf(early);
+    early.clear();
+    sorter.releaseEarly(taken);
+    return taken;
   }
 
   private boolean settle(Row outcome) {
@@ -94,6 +99,7 @@ final class TxnSpan extends Span {
 
   @Override
   Start onEnd() {
+    sorter.releaseEarly(early);
     sorter.removePrewrites(origin().low(), origin().high());
     return new Start(position(), isSkipping(), null);
   }

@@ -1,17 +1,17 @@
 package dev.cairn.client.internal;
 
-import dev.cairn.base.admission.AdmissionQueue;
 import dev.cairn.base.env.VirtualThreads;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.internal.transport.Futures;
+import dev.cairn.client.routing.CallDeadline;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinTask;
-import java.util.concurrent.ForkJoinWorkerThread;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -20,47 +20,73 @@ import org.jspecify.annotations.Nullable;
 
 /// The threads and the limit of a client's asynchronous calls. Thread-safe.
 ///
-/// Futures complete on a fork-join pool and never on an event loop, so a callback may wait for
-/// another call. The pool has one thread for each processor, so callbacks that block in other ways
-/// delay further ones.
-
+/// Futures complete on a [CallbackPool] and never on an event loop, so a callback may wait for
+/// another call.
 public final class AsyncCalls implements CallRunner, AutoCloseable {
   /// Further calls fail at once.
   private static final int UNFINISHED_CALLS_MAX = 131_072;
 
-  private static final int BLOCKING_THREADS_MAX = 256;
+  private static final int NEW_THREADS_MAX = 256;
+  private static final int OPEN_THREADS_MAX =
+      VirtualThreads.AVAILABLE ? UNFINISHED_CALLS_MAX : 1_024;
   private static final long IDLE_SECONDS = 10;
 
-  private final Duration timeout;
+  private static final ThreadLocal<Boolean> IS_IN_CALL = ThreadLocal.withInitial(() -> false);
+
   private final Semaphore permits = new Semaphore(UNFINISHED_CALLS_MAX);
-  private final ForkJoinPool callbacks =
-      new ForkJoinPool(
-          Runtime.getRuntime().availableProcessors(), AsyncCalls::callbackThread, null, true);
+  private final CallbackPool callbacks = new CallbackPool();
   private final ThreadPoolExecutor blocking =
       new ThreadPoolExecutor(
-          BLOCKING_THREADS_MAX,
-          BLOCKING_THREADS_MAX,
+          0,
+          Integer.MAX_VALUE,
           IDLE_SECONDS,
           TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(),
-          task -> VirtualThreads.create("cairn-client-async", task));
+          new SynchronousQueue<>(),
+          AsyncCalls::blockingThread);
+  private final CallQueue newCalls;
+  private final CallQueue reads;
+  private final CallQueue openCalls;
+  private final CallQueue commits;
+  private final Set<Runnable> closeCallbacks = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /// A blocking call fails if its wait for a thread leaves too little of `timeout`.
-  public AsyncCalls(Duration timeout) {
-    this.timeout = timeout;
-    blocking.allowCoreThreadTimeOut(true);
+  public AsyncCalls(Duration timeout, ClientTimers timers) {
+    this.newCalls = new CallQueue(blocking, timers, NEW_THREADS_MAX, timeout, false);
+    this.reads = new CallQueue(blocking, timers, NEW_THREADS_MAX, timeout, false);
+    this.openCalls = new CallQueue(blocking, timers, OPEN_THREADS_MAX, timeout, false);
+    this.commits = new CallQueue(blocking, timers, OPEN_THREADS_MAX, timeout, true);
   }
 
-  private static ForkJoinWorkerThread callbackThread(ForkJoinPool pool) {
-    var thread = ForkJoinPool.defaultForkJoinWorkerThreadFactory.newThread(pool);
-    thread.setName("cairn-client-callback");
-    return thread;
+  private static Thread blockingThread(Runnable task) {
+    return VirtualThreads.create(
+        "cairn-client-async",
+        () -> {
+          IS_IN_CALL.set(true);
+          task.run();
+        });
   }
 
   @Override
   public boolean isClosed() {
     return closed.get();
+  }
+
+  @Override
+  public Runnable onClose(Runnable callback) {
+    closeCallbacks.add(callback);
+    if (closed.get()) {
+      runCloseCallbacks();
+    }
+    return () -> closeCallbacks.remove(callback);
+  }
+
+  private void runCloseCallbacks() {
+    for (var callback : List.copyOf(closeCallbacks)) {
+      if (closeCallbacks.remove(callback)) {
+        callbacks.deliver(callback);
+      }
+    }
   }
 
   /// Starts a non-blocking call. `start` must not throw.
@@ -80,7 +106,7 @@ public final class AsyncCalls implements CallRunner, AutoCloseable {
             .get()
             .whenComplete((value, failure) -> {
               permits.release();
-              deliver(
+              callbacks.deliver(
                   failure == null
                       ? () -> result.complete(value)
                       : () -> result.completeExceptionally(Futures.unwrap(failure)));
@@ -88,38 +114,25 @@ public final class AsyncCalls implements CallRunner, AutoCloseable {
     return result;
   }
 
-  private void deliver(Runnable completion) {
-    try {
-      callbacks.execute(completion);
-    } catch (RejectedExecutionException unused) {
-      completion.run();
-    }
-  }
-
   @Override
-  public <T> CompletableFuture<T> submit(Supplier<T> call) {
-    long startByNanos = System.nanoTime() + AdmissionQueue.waitNanosMax(timeout, 0);
-    Supplier<T> unlessLate =
+  public <T> CompletableFuture<T> submit(
+      Lane lane, @Nullable CallDeadline deadline, Supplier<T> call) {
+    var queue =
+        switch (lane) {
+          // The calls that occupy the threads may be waiting for this one.
+          case NEW -> IS_IN_CALL.get() ? openCalls : newCalls;
+          case READ -> reads;
+          case OPEN -> openCalls;
+          case COMMIT -> commits;
+        };
+    Supplier<T> unlessClosed =
         () -> {
           if (closed.get()) {
             throw ClientTimers.closedError();
-          } else if (System.nanoTime() - startByNanos > 0) {
-            throw new UnavailableException(
-                "the call timed out behind " + BLOCKING_THREADS_MAX + " running asynchronous calls",
-                null);
           }
           return call.get();
         };
-    return start(() -> CompletableFuture.supplyAsync(unlessLate, this::runBlocking));
-  }
-
-  private void runBlocking(Runnable task) {
-    try {
-      blocking.execute(task);
-    } catch (RejectedExecutionException unused) {
-      // The client is closed, so the task only reports that.
-      task.run();
-    }
+    return start(() -> queue.add(deadline, unlessClosed));
   }
 
   /// Refuses further calls. Returns false if that was already so.
@@ -127,19 +140,27 @@ public final class AsyncCalls implements CallRunner, AutoCloseable {
     return closed.compareAndSet(false, true);
   }
 
-  /// Stops the threads. Close the connection first, which ends the running calls.
+  /// Stops the threads and ends all futures. Close the connection first, which ends the calls that
+  /// do not run the application's code.
   @Override
   public void close() {
+    runCloseCallbacks();
     blocking.shutdown();
     try {
       var unused = blocking.awaitTermination(1, TimeUnit.SECONDS);
+      abandonRunning();
       callbacks.shutdown();
       if (!callbacks.equals(ForkJoinTask.getPool())) {
         var unusedResult = callbacks.awaitTermination(1, TimeUnit.SECONDS);
       }
     } catch (InterruptedException unused) {
+      abandonRunning();
       callbacks.shutdown();
       Thread.currentThread().interrupt();
     }
+  }
+
+  private void abandonRunning() {
+    List.of(newCalls, reads, openCalls, commits).forEach(CallQueue::abandonRunning);
   }
 }

@@ -59,7 +59,6 @@ public final class ClusterConnection implements AutoCloseable {
             ChannelPool.Config.DEFAULT.with(config.tls()),
             null,
             config.interceptors());
-    this.calls = new StoreRpcClient(channels);
     this.pd =
         PdClient.openOn(
             eventLoops,
@@ -67,6 +66,7 @@ public final class ClusterConnection implements AutoCloseable {
             channels,
             PdClientConfig.of(config.endpoints()).withCallTimeout(pdTimeout));
     this.timers = new ClientTimers(eventLoops);
+    this.calls = new StoreRpcClient(channels, timers);
     this.pdCalls = new PdCalls(pd, timers);
     this.stores = new StoreDirectory(pd, env.clock(), config.breaker(), config.metrics());
     var limiter =
@@ -116,6 +116,15 @@ public final class ClusterConnection implements AutoCloseable {
         ConnectionConfig.forTools(endpoints, timeout, tls),
         timeout,
         EventLoops.open("tool", eventLoopThreads));
+  }
+
+  /// Connects for a tool that copies a cluster, including the keyspaces that are not enabled.
+  public static ClusterConnection connectForCopy(
+      List<String> endpoints, Duration timeout, Tls tls) {
+    return connect(
+        ConnectionConfig.forTools(endpoints, timeout, tls).inAnyKeyspaceState(),
+        timeout,
+        EventLoops.open("tool", 1));
   }
 
   /// Connects on the caller's event loops, which [#close] leaves open.
@@ -211,8 +220,7 @@ public final class ClusterConnection implements AutoCloseable {
     return channels;
   }
 
-  /// Sends a unary request to `address`. The call fails with `CANCELLED` after `timeout`, to within
-  /// 100 ms.
+  /// Sends a unary request to `address`. The call fails with `CANCELLED` after `timeout`.
   public <Q, R> ListenableFuture<R> call(
       String address, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
     return calls.call(address, method, request, timeout);
@@ -233,7 +241,6 @@ public final class ClusterConnection implements AutoCloseable {
     transport.close();
     stores.close();
     pd.close();
-    calls.close();
     channels.close();
     if (ownsLoops) {
       eventLoops.close();

@@ -3,6 +3,7 @@ package dev.cairn.client.internal;
 import dev.cairn.client.policy.CircuitBreakerPolicy;
 import dev.cairn.client.routing.ClientMetrics;
 import dev.cairn.client.routing.RequestPolicy;
+import dev.cairn.net.channel.AnyKeyspaceState;
 import dev.cairn.net.tls.Tls;
 import io.grpc.ClientInterceptor;
 import java.time.Duration;
@@ -34,6 +35,12 @@ public record ConnectionConfig(
         CircuitBreakerPolicy.DISABLED,
         ClientMetrics.NONE,
         List.of());
+  }
+
+  /// A copy whose calls the stores also serve in keyspaces that are not enabled.
+  ConnectionConfig inAnyKeyspaceState() {
+    var all = List.of(AnyKeyspaceState.interceptor());
+    return new ConnectionConfig(endpoints, timeout, tls, requests, breaker, metrics, all);
   }
 
   /// Half of the time that the first request of a call gets.

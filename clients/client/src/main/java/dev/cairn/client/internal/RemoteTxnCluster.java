@@ -209,6 +209,16 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
   }
 
   @Override
+  public <T> T delayingClose(Supplier<T> work) {
+    return threads.delayingClose(work);
+  }
+
+  @Override
+  public boolean isClosing() {
+    return threads.isClosing();
+  }
+
+  @Override
   public void later(Duration delay, Runnable task) {
     laterIf(delay, () -> true, task);
   }
@@ -245,7 +255,8 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
         .execute(task);
   }
 
-  /// Waits up to five seconds for background commits and rollbacks.
+  /// Waits for background commits and rollbacks: up to five seconds, and for those of large
+  /// transactions as long as they make progress.
   @Override
   public void close() {
     threads.close();

@@ -6,41 +6,31 @@ import dev.cairn.net.channel.ChannelPool;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
-import io.netty.util.HashedWheelTimer;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 
 /// Sends unary RPCs to stores. Thread-safe.
 ///
-/// Timeouts use a timer wheel instead of gRPC deadlines, each of which wakes another thread here
+/// Timeouts use the event loop instead of gRPC deadlines, each of which wakes another thread here
 /// and sets a timer on the store.
-final class StoreRpcClient implements AutoCloseable {
+final class StoreRpcClient {
   private final ChannelPool channels;
-  private final HashedWheelTimer timer =
-      new HashedWheelTimer(new DefaultThreadFactory("tool-timeout", true));
+  private final ClientTimers timers;
 
-  /// The caller keeps ownership of `channels`.
-  StoreRpcClient(ChannelPool channels) {
+  /// The caller keeps ownership of both.
+  StoreRpcClient(ChannelPool channels, ClientTimers timers) {
+    this.timers = timers;
     this.channels = channels;
   }
 
-  /// Sends a request. The call fails with `CANCELLED` after `timeout`, to within 100 ms.
+  /// Sends a request. The call fails with `CANCELLED` after `timeout`.
   <Q, R> ListenableFuture<R> call(
       String address, MethodDescriptor<Q, R> method, Q request, Duration timeout) {
     var call = channels.channel(address).newCall(method, CallOptions.DEFAULT);
     var response = ClientCalls.futureUnaryCall(call, request);
-    var expiry =
-        timer.newTimeout(
-            expired -> call.cancel("no response within " + timeout.toMillis() + " ms", null),
-            timeout.toNanos(),
-            TimeUnit.NANOSECONDS);
-    response.addListener(expiry::cancel, MoreExecutors.directExecutor());
+    var expiry = timers.after(timeout);
+    var unused =
+        expiry.thenRun(() -> call.cancel("no response within " + timeout.toMillis() + " ms", null));
+    response.addListener(() -> expiry.cancel(false), MoreExecutors.directExecutor());
     return response;
-  }
-
-  @Override
-  public void close() {
-    timer.stop();
   }
 }

@@ -1,5 +1,6 @@
 package dev.cairn.client.internal;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import dev.cairn.base.env.VirtualThreads;
 import dev.cairn.client.internal.transport.Futures;
 import dev.cairn.client.routing.Parallelism;
@@ -57,6 +58,11 @@ public final class TaskThreads implements AutoCloseable {
   private final TaskGroup promptCleanup = new TaskGroup(platform, PLATFORM_TASKS_MAX);
   private final TaskGroup renewals = new TaskGroup(platform, PLATFORM_TASKS_MAX);
   private final TaskGroup callbacks = new TaskGroup(platform, Integer.MAX_VALUE);
+
+  /// The work that [#close] waits for holds a permit.
+  private final Semaphore longWork = new Semaphore(Integer.MAX_VALUE);
+
+  private volatile boolean isClosing;
 
   TaskThreads() {}
 
@@ -128,30 +134,44 @@ public final class TaskThreads implements AutoCloseable {
     }
   }
 
+  /// Runs work on this thread. [#close] waits for it without a limit.
+  <T> T delayingClose(Supplier<T> work) {
+    longWork.acquireUninterruptibly();
+    try {
+      return work.get();
+    } finally {
+      longWork.release();
+    }
+  }
+
+  boolean isClosing() {
+    return isClosing;
+  }
+
+  private void awaitLongWork() {
+    longWork.acquireUninterruptibly(Integer.MAX_VALUE);
+    longWork.release(Integer.MAX_VALUE);
+  }
+
   /// Waits for background commits and rollbacks, so that later transactions find no leftover locks.
   @Override
   public void close() {
     if (platform.isShutdown()) {
       return;
     }
-    try {
-      long deadlineNanos = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
-      for (var group : List.of(callbacks, renewals, promptCleanup, cleanup)) {
-        group.drain(deadlineNanos);
-      }
-      stopThreads();
-      var unused =
-          virtual.awaitTermination(1, TimeUnit.SECONDS)
-              && platform.awaitTermination(1, TimeUnit.SECONDS);
-    } catch (InterruptedException unused) {
-      stopThreads();
-      Thread.currentThread().interrupt();
+    isClosing = true;
+    // A large commit ends first, since it starts its cleanup.
+    awaitLongWork();
+    long deadlineNanos = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
+    for (var group : List.of(callbacks, renewals, promptCleanup, cleanup)) {
+      group.drain(deadlineNanos);
     }
-  }
-
-  private void stopThreads() {
+    awaitLongWork();
     virtual.shutdownNow();
     platform.shutdownNow();
+    var unused =
+        Uninterruptibles.awaitTerminationUninterruptibly(virtual, 1, TimeUnit.SECONDS)
+            && Uninterruptibles.awaitTerminationUninterruptibly(platform, 1, TimeUnit.SECONDS);
   }
 
   /// Tasks that share a limit.
@@ -190,9 +210,10 @@ public final class TaskThreads implements AutoCloseable {
     }
 
     /// Waits for the running tasks. If they finish in time, no other can start.
-    void drain(long deadlineNanos) throws InterruptedException {
+    void drain(long deadlineNanos) {
       var unused =
-          permits.tryAcquire(tasksMax, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+          Uninterruptibles.tryAcquireUninterruptibly(
+              permits, tasksMax, deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
   }
 }

@@ -3,6 +3,7 @@ package dev.cairn.client.internal;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.RandomSource;
 import dev.cairn.client.error.InterruptedCallException;
+import dev.cairn.client.routing.CallDeadline;
 import dev.cairn.client.routing.CallLimiter;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.Router;
@@ -43,6 +44,11 @@ public record TxnContext(
   /// A copy for the transactions that renew leases; see [TxnClient#forRenewals].
   public TxnContext forRenewals() {
     return new TxnContext(client.forRenewals(), cluster, router, codec, timeout, calls);
+  }
+
+  /// A copy whose calls are steps of one call, and end by its deadline.
+  public TxnContext within(CallDeadline call) {
+    return new TxnContext(client.within(call), cluster, router, codec, call.remaining(), calls);
   }
 
   /// Runs a blocking call of the public API and records it in the metrics.

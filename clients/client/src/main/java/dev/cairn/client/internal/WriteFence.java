@@ -10,7 +10,10 @@ import kvproto.cairnpb.FenceInfo;
 ///   write nowhere else, and not after the fence is gone
 /// @param note the state of the command that sets the fence; at most 8 KiB
 /// @param version changes with every [WriteFences#put]; 0 for a fence that PD does not have yet
-public record WriteFence(int keyspace, Reason reason, long token, ByteString note, long version) {
+/// @param lastTs if not 0, the stores also refuse raw reads and reads at later timestamps, except
+///   from a client with any token, and end feeds there
+public record WriteFence(
+    int keyspace, Reason reason, long token, ByteString note, long version, long lastTs) {
   /// Stands for all keys, including those of later keyspaces.
   public static final int WHOLE_CLUSTER = -1;
 
@@ -23,7 +26,7 @@ public record WriteFence(int keyspace, Reason reason, long token, ByteString not
 
   /// A fence that PD does not have yet.
   public static WriteFence of(int keyspace, Reason reason, long token, ByteString note) {
-    return new WriteFence(keyspace, reason, token, note, 0);
+    return new WriteFence(keyspace, reason, token, note, 0, 0);
   }
 
   static WriteFence decode(FenceInfo info) {
@@ -32,7 +35,8 @@ public record WriteFence(int keyspace, Reason reason, long token, ByteString not
         info.getReason() == FenceInfo.Reason.STANDBY ? Reason.STANDBY : Reason.CUT_OVER,
         info.getToken(),
         info.getNote(),
-        info.getVersion());
+        info.getVersion(),
+        info.getLastTs());
   }
 
   FenceInfo encode() {
@@ -41,7 +45,8 @@ public record WriteFence(int keyspace, Reason reason, long token, ByteString not
             .setReason(FenceInfo.Reason.valueOf(reason.name()))
             .setToken(token)
             .setNote(note)
-            .setVersion(version);
+            .setVersion(version)
+            .setLastTs(lastTs);
     if (keyspace != WHOLE_CLUSTER) {
       info.setKeyspaceId(keyspace);
     }

@@ -49,7 +49,8 @@ public final class WriteFences {
   /// new version. Needs the role admin.
   public WriteFence put(WriteFence fence) {
     long version = change(fence, /* remove= */ false);
-    return new WriteFence(fence.keyspace(), fence.reason(), fence.token(), fence.note(), version);
+    return new WriteFence(
+        fence.keyspace(), fence.reason(), fence.token(), fence.note(), version, fence.lastTs());
   }
 
   /// Removes a fence that still has this version. Needs the role admin.

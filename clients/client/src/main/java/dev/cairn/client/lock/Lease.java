@@ -59,6 +59,8 @@ public final class Lease implements AutoCloseable {
 
   void start() {
     renewal.startAfter(remaining().dividedBy(4));
+    var cancel = transactions.context().calls().onClose(this::end);
+    var unused = ended.thenRun(cancel);
     endOnExpiry();
   }
 
@@ -72,8 +74,8 @@ public final class Lease implements AutoCloseable {
     return !remaining().isZero();
   }
 
-  /// Completes with this lease when it is lost or closed. It does so also while the application
-  /// keeps all virtual threads busy, and after the client has been closed.
+  /// Completes with this lease when it is lost or closed, or its client closes. It does so also
+  /// while the application keeps all virtual threads busy.
   public CompletableFuture<Lease> whenEnded() {
     return ended.copy();
   }

@@ -4,7 +4,6 @@ import dev.cairn.client.Transactions;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.internal.Names;
 import dev.cairn.client.policy.Durations;
-import dev.cairn.client.saga.internal.IdempotentCommits;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -61,17 +60,14 @@ public final class Locks {
   /// blocked for one lease.
   public Optional<Lease> tryAcquire(String name) {
     var lock = lock(name);
-    long claim = transactions.timestamp();
     var clock = transactions.context().router().clock();
     Optional<Lease> acquired =
-        IdempotentCommits.transact(
-            transactions,
-            txn -> {
-              long startNanos = clock.monotonicNanos();
-              return lock.claim(txn, claim, holder, lease)
-                  .map(grant -> grant.holder().fencingToken())
-                  .map(token -> new Lease(transactions, lock, token, lease, startNanos));
-            });
+        lock.acquire((txn, claim) -> {
+          long startNanos = clock.monotonicNanos();
+          return lock.claim(txn, claim, holder, lease)
+              .map(grant -> grant.holder().fencingToken())
+              .map(token -> new Lease(transactions, lock, token, lease, startNanos));
+        });
     if (acquired.isPresent() && !acquired.get().isHeld()) {
       throw new UnavailableException(
           "acquiring " + lock + " took longer than its lease of " + lease, null);
@@ -116,7 +112,7 @@ public final class Locks {
 
   /// The lock of this name, for a holder that renews it by itself.
   public ManualLock manual(String name) {
-    return new ManualLock(transactions, lock(name), holder, lease, isLeaseChosen);
+    return new ManualLock(lock(name), holder, lease, isLeaseChosen);
   }
 
   private StoredLock lock(String name) {

@@ -1,8 +1,6 @@
 package dev.cairn.client.lock;
 
 import dev.cairn.client.KvTransaction;
-import dev.cairn.client.Transactions;
-import dev.cairn.client.saga.internal.IdempotentCommits;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -10,19 +8,12 @@ import java.util.Optional;
 /// A lock that is not renewed in the background. It keeps no state, so any process that has the
 /// fencing token can renew, use or release it. Immutable.
 public final class ManualLock {
-  private final Transactions transactions;
   private final StoredLock lock;
   private final String holder;
   private final Duration lease;
   private final boolean isLeaseChosen;
 
-  ManualLock(
-      Transactions transactions,
-      StoredLock lock,
-      String holder,
-      Duration lease,
-      boolean isLeaseChosen) {
-    this.transactions = transactions;
+  ManualLock(StoredLock lock, String holder, Duration lease, boolean isLeaseChosen) {
     this.lock = lock;
     this.holder = holder;
     this.lease = lease;
@@ -37,8 +28,7 @@ public final class ManualLock {
 
   /// Like [#tryAcquire], but also returns when the lease ends.
   public Optional<Grant> tryAcquireWithExpiry() {
-    long claim = transactions.timestamp();
-    return IdempotentCommits.transact(transactions, txn -> lock.claim(txn, claim, holder, lease));
+    return lock.acquire((txn, claim) -> lock.claim(txn, claim, holder, lease));
   }
 
   /// Starts a new lease. Only a length that was set with [Locks#withLease] can make it end earlier

@@ -1,10 +1,16 @@
 package dev.cairn.client.lock;
 
 import dev.cairn.base.bytes.Printable;
+import dev.cairn.base.error.CairnException;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.KvReader;
 import dev.cairn.client.KvTransaction;
 import dev.cairn.client.Transactions;
+import dev.cairn.client.error.InterruptedCallException;
+import dev.cairn.client.error.UndeterminedException;
+import dev.cairn.client.internal.LeaseExpiry;
+import dev.cairn.client.internal.Uninterruptibly;
+import dev.cairn.client.saga.internal.IdempotentCommits;
 import dev.cairn.client.typed.Codec;
 import dev.cairn.client.typed.Codecs;
 import dev.cairn.client.typed.Pair;
@@ -13,6 +19,8 @@ import dev.cairn.client.typed.TypedMap;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
 
 /// The two keys of a held lock. Their values are tuples.
 ///
@@ -64,12 +72,31 @@ final class StoredLock {
                         Instant.ofEpochMilli(expiry.millis))));
   }
 
+  /// Runs `body`, which makes a [#claim] with the id that it is given. If an interrupt leaves the
+  /// outcome unknown, this releases the lock, since the caller gets no token.
+  <T> T acquire(BiFunction<KvTransaction, Long, T> body) {
+    long claim = transactions.timestamp();
+    try {
+      return IdempotentCommits.transact(transactions, txn -> body.apply(txn, claim));
+    } catch (UndeterminedException e) {
+      if (!Thread.currentThread().isInterrupted()) {
+        throw e;
+      }
+      try {
+        withdraw(claim);
+      } catch (CairnException failed) {
+        e.addSuppressed(failed);
+        throw e;
+      }
+      throw new InterruptedCallException("interrupted while acquiring " + this, e);
+    }
+  }
+
   /// The token is the transaction's start ts: it follows the commits of all earlier owners. Empty
   /// if the lock is held.
   Optional<Grant> claim(KvTransaction txn, long claim, String holder, Duration lease) {
     long token = txn.startTimestamp();
-    var liveOwner = liveExpiry(txn, token).flatMap(unused -> owners.get(txn, name));
-    if (liveOwner.filter(owner -> owner.claim != claim).isPresent()) {
+    if (isHeldByAnother(txn, claim)) {
       return Optional.empty();
     }
     owners.put(txn, name, new Owner(token, claim, holder));
@@ -92,12 +119,30 @@ final class StoredLock {
   }
 
   void release(long token) {
-    transactions.execute(txn -> {
-      if (ownExpiry(txn, token).isPresent()) {
-        owners.delete(txn, name);
-        expiries.delete(txn, name);
-      }
-    });
+    deleteIf(txn -> ownExpiry(txn, token).isPresent());
+  }
+
+  /// Takes back a [#claim] whose outcome is unknown. Deleting a free lock's keys makes a claim that
+  /// is still on its way conflict.
+  private void withdraw(long claim) {
+    deleteIf(txn -> !isHeldByAnother(txn, claim));
+  }
+
+  private boolean isHeldByAnother(KvTransaction txn, long claim) {
+    return liveExpiry(txn, txn.startTimestamp())
+        .flatMap(unused -> owners.get(txn, name))
+        .filter(owner -> owner.claim != claim)
+        .isPresent();
+  }
+
+  private void deleteIf(Predicate<KvTransaction> condition) {
+    Uninterruptibly.run(() ->
+        transactions.execute(txn -> {
+          if (condition.test(txn)) {
+            owners.delete(txn, name);
+            expiries.delete(txn, name);
+          }
+        }));
   }
 
   private Optional<Expiry> ownExpiry(KvTransaction txn, long token) {
@@ -115,7 +160,7 @@ final class StoredLock {
   private Optional<Expiry> liveExpiry(KvReader reader, long timestamp) {
     return expiries
         .get(reader, name)
-        .filter(expiry -> expiry.millis > Timestamps.physicalMillis(timestamp));
+        .filter(expiry -> !LeaseExpiry.hasPassed(transactions.context(), expiry.millis, timestamp));
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.cairn.client.routing;
 
+import com.google.common.collect.Comparators;
 import dev.cairn.base.env.Clock;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.net.channel.Deadline;
@@ -7,7 +8,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /// The deadline of one call, and what its requests have met so far. Thread-safe.
-
+///
+/// The timeout of a large call limits the time without progress: it starts again after each MiB
+/// that the call has read or written.
 public final class CallDeadline {
   /// Enough to go from a failed leader to a follower and on to the new leader. There must be a
   /// limit, because stores may name each other.
@@ -16,9 +19,20 @@ public final class CallDeadline {
   /// An election that takes longer needs more than frequent attempts.
   private static final Duration ELECTION_MAX = Duration.ofSeconds(3);
 
-  private final Deadline deadline;
+  private static final long PROGRESS_BYTES = 1 << 20;
+
+  /// An error is late if it occurs in the last of this many parts of the timeout.
+  private static final int LATE_DIVISOR = 4;
+
+  private final Clock clock;
   private final Duration timeout;
+  private final @Nullable CallDeadline enclosing;
+  private volatile Deadline deadline;
+  private long progressBytes;
   private volatile String lastError = "no attempt was made";
+  private volatile boolean hasLateError;
+  private volatile Duration attemptTimeoutMin = Duration.ZERO;
+  private boolean hasBegunCommit;
   private volatile boolean prefersLeader;
   private volatile long unreachableStore;
   private boolean redirected;
@@ -30,23 +44,85 @@ public final class CallDeadline {
   private CallLimiter.@Nullable Destination failedAt;
 
   CallDeadline(Duration timeout, Clock clock) {
-    this.deadline = Deadline.in(timeout, clock);
+    this(timeout, clock, null);
+  }
+
+  private CallDeadline(Duration timeout, Clock clock, @Nullable CallDeadline enclosing) {
+    this.clock = clock;
     this.timeout = timeout;
+    this.enclosing = enclosing;
+    this.deadline = Deadline.in(timeout, clock);
+  }
+
+  /// A new deadline with the same timeout, for a step of `call`. It passes at the latest with that
+  /// of `call`, to which it reports its progress.
+  public CallDeadline asStepOf(CallDeadline call) {
+    return new CallDeadline(timeout, clock, call);
   }
 
   /// Whether the deadline has passed.
   public boolean expired() {
-    return deadline.expired();
+    return deadline.expired() || (enclosing != null && enclosing.expired());
   }
 
   /// The time left; zero once the deadline has passed.
   public Duration remaining() {
-    return deadline.remaining();
+    return remainingAtMost(timeout);
   }
 
   /// The time left, capped at `limit`.
   public Duration remainingAtMost(Duration limit) {
-    return deadline.remainingAtMost(limit);
+    return deadline.remainingAtMost(enclosing == null ? limit : enclosing.remainingAtMost(limit));
+  }
+
+  /// Counts finished work. It has no effect once the deadline has passed.
+  public void addProgress(long bytes) {
+    if (enclosing != null) {
+      enclosing.addProgress(bytes);
+    }
+    synchronized (this) {
+      progressBytes += bytes;
+      if (progressBytes >= PROGRESS_BYTES && !expired()) {
+        progressBytes = 0;
+        hasLateError = false;
+        deadline = Deadline.in(timeout, clock);
+      }
+    }
+  }
+
+  /// Records that its requests have so many keys that a busy store may need seconds for them.
+  /// Repeating one early would only add to that work.
+  public void expectSlowRequests() {
+    attemptTimeoutMin = timeout.dividedBy(2);
+  }
+
+  /// A [speculative][#isSpeculative] deadline for one request that may take all of `time`.
+  public CallDeadline slowSpeculation(Duration time) {
+    var speculation = new CallDeadline(remainingAtMost(time), clock);
+    speculation.attemptTimeoutMin = time;
+    speculation.markAdmitted();
+    speculation.markSpeculative();
+    return speculation;
+  }
+
+  /// How long the next request may take, if an ordinary one gets `usual`.
+  public Duration attemptTimeout(Duration usual) {
+    return remainingAtMost(Comparators.max(usual, attemptTimeoutMin));
+  }
+
+  /// Records on the enclosing call, if there is one, that a commit is about to be sent.
+  public void beginCommit() {
+    if (enclosing != null) {
+      synchronized (enclosing) {
+        enclosing.hasBegunCommit = true;
+      }
+    }
+  }
+
+  /// Makes the deadline pass now. Returns whether a step has begun a commit; otherwise none can.
+  public synchronized boolean expire() {
+    deadline = Deadline.in(Duration.ZERO, clock);
+    return hasBegunCommit;
   }
 
   /// The wait before a retry: `backoff`, less during an election, more beyond the retry budget, or
@@ -118,9 +194,19 @@ public final class CallDeadline {
     unreachableStore = store;
   }
 
-  /// Records the cause of a retry.
+  /// Records the cause of a retry. A last request that the deadline has cut short does not replace
+  /// the cause that has used up the time.
   public void recordError(String message) {
-    lastError = message;
+    var left = remaining();
+    if (!left.isZero() || !hasLateError) {
+      lastError = message;
+      hasLateError = left.compareTo(timeout.dividedBy(LATE_DIVISOR)) < 0;
+    }
+  }
+
+  /// Whether an error was recorded shortly before the deadline.
+  public boolean hasLateError() {
+    return hasLateError;
   }
 
   /// The latest recorded error.

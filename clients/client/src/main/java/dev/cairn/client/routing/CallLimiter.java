@@ -1,6 +1,7 @@
 package dev.cairn.client.routing;
 
 import com.google.common.math.IntMath;
+import com.google.protobuf.MessageLite;
 import dev.cairn.base.admission.AdmissionPolicy;
 import dev.cairn.base.admission.AdmissionQueue;
 import dev.cairn.base.admission.AdmissionQueue.Permit;
@@ -25,13 +26,24 @@ import org.jspecify.annotations.Nullable;
 ///
 /// A permit covers requests and the waits between their retries, but never the application's code.
 /// So idle transactions hold none, and a nested call does not wait for its caller.
+///
+/// While calls move large values, they take turns in another queue, whose first limit is low. A
+/// limit for small values would put gigabytes in flight, and every attempt would time out.
 public final class CallLimiter {
   /// The delay is below that of stores, because a call is cheaper to refuse before it is sent.
   public static final AdmissionPolicy POLICY =
       new AdmissionPolicy(8, 256, Duration.ofMillis(40), 131_072, /* knowsDeadlines= */ true);
 
+  /// Calls take turns for values of this size.
+  public static final int LARGE_VALUE_BYTES = LargeValues.BYTES_MIN;
+
   /// An estimate for the first limit, since an admitted transaction runs to its end.
   private static final int REQUESTS_PER_TRANSACTION = 4;
+
+  private static final int LARGE_VALUES_LIMIT_INITIAL = 8;
+
+  /// Lowers the minimum, because a small store cannot receive eight large values at once.
+  private static final int LARGE_VALUES_DIVISOR = 4;
 
   /// The names of functions may come from an application's users. Further ones share a limit.
   private static final int FUNCTIONS_MAX = 256;
@@ -43,6 +55,8 @@ public final class CallLimiter {
   private final BiConsumer<Duration, Runnable> timers;
   private final ClientMetrics metrics;
   private final Map<QueueId, AdmissionQueue> queues = new ConcurrentHashMap<>();
+  private final Map<QueueId, AdmissionQueue> largeValueQueues = new ConcurrentHashMap<>();
+  private final LargeValues<QueueId> largeValues = new LargeValues<>();
   private final Map<String, Kind> functions = new ConcurrentHashMap<>();
 
   /// The refusals of which each store has not been told yet.
@@ -64,6 +78,12 @@ public final class CallLimiter {
 
     /// All requests of transactions.
     public static final Kind TRANSACTION = new Kind("transaction");
+
+    /// Whole commits of large values, by transactions without locks.
+    public static final Kind LARGE_COMMIT = new Kind("large commit");
+
+    /// The same by transactions that hold locks.
+    public static final Kind LARGE_LOCKED_COMMIT = new Kind("large locked commit");
   }
 
   private record QueueId(Kind kind, long store) {}
@@ -113,25 +133,45 @@ public final class CallLimiter {
 
   private AdmissionQueue queue(Destination to) {
     var id = new QueueId(to.kind, to.store);
-    var queue = queues.get(id);
+    boolean isLarge = largeValues.isRecent(id);
+    var all = isLarge ? largeValueQueues : queues;
+    var queue = all.get(id);
     return queue != null
         ? queue
-        : queues.computeIfAbsent(
+        : all.computeIfAbsent(
             id,
             key ->
                 new AdmissionQueue(
-                    policyOf(key.kind), clock::monotonicNanos, timers, new BriefLock()));
+                    policyOf(key.kind, isLarge), clock::monotonicNanos, timers, new BriefLock()));
   }
 
-  private AdmissionPolicy policyOf(Kind kind) {
+  private AdmissionPolicy policyOf(Kind kind, boolean isLarge) {
     int requests = kind.equals(Kind.TRANSACTION) ? REQUESTS_PER_TRANSACTION : 1;
-    int first = Math.max(policy.limitMin(), policy.limitInitial() / requests);
+    int lowest =
+        isLarge ? Math.max(1, policy.limitMin() / LARGE_VALUES_DIVISOR) : policy.limitMin();
+    int first =
+        Math.max(lowest, isLarge ? LARGE_VALUES_LIMIT_INITIAL : policy.limitInitial() / requests);
     return new AdmissionPolicy(
-        policy.limitMin(),
-        first,
-        policy.delayTarget(),
-        policy.waitersMax(),
-        policy.knowsDeadlines());
+        lowest, first, policy.delayTarget(), policy.waitersMax(), policy.knowsDeadlines());
+  }
+
+  /// Whether recent calls of this kind to this store have moved large values.
+  public boolean hasLargeValues(Destination to) {
+    return largeValues.isRecent(new QueueId(to.kind, to.store));
+  }
+
+  /// Takes the size of a value, before the call that writes it is admitted.
+  public void beforeWrite(Destination to, int valueBytes) {
+    if (valueBytes >= LargeValues.BYTES_MIN) {
+      largeValues.onTransfer(new QueueId(to.kind, to.store), valueBytes);
+    }
+  }
+
+  /// Takes a response without a Region error.
+  public void onServed(Destination to, Object response) {
+    if (response instanceof MessageLite message) {
+      largeValues.onTransfer(new QueueId(to.kind, to.store), message.getSerializedSize());
+    }
   }
 
   /// Admits a call, or returns null if it has to [wait][#enqueue].

@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// Their number grows with the short Regions seen, up to the number that is expected to hold the
 /// wanted pairs. A page counts only if it begins where the previous one has ended, so a full page,
 /// a split or a failure just ends the step early. No page is kept between steps.
+///
+/// Every request is limited in bytes, and so is a step.
 public final class ReadAhead {
   private static final int REGIONS_MAX = 64;
   private static final int GROWTH = 3;
@@ -31,8 +33,22 @@ public final class ReadAhead {
 
   /// A request for up to `limit` pairs from the next Region of `start`, which never moves.
   ///
-  /// @param bytesMax the limit of its response; 0 for that of the store
-  public record Request(ScanCursor start, int limit, int bytesMax) {}
+  /// @param speculativeBytes its share of the bytes of all speculative requests; 0 for the first
+  public record Request(ScanCursor start, int limit, int speculativeBytes) {
+    /// The limit of its response; 0 for that of the store.
+    public int bytesMax() {
+      return speculativeBytes > 0 ? speculativeBytes : PageLimit.responseBytesMax(limit);
+    }
+
+    /// What to send after the store has refused it as too large; null to give up.
+    public @Nullable Request shrink() {
+      if (limit == 1 || speculativeBytes > 0) {
+        return null;
+      }
+      start.pageLimit().onTooLarge(limit);
+      return new Request(start, start.pageLimit().pairs(), 0);
+    }
+  }
 
   /// The result of a [Request].
   ///
@@ -74,12 +90,24 @@ public final class ReadAhead {
       if (pages.size() < requests.size()) {
         cursor.ignoreShortRegions(PAUSE_REGIONS);
       }
+      cursor.pageLimit().onPage(pairs.size(), bytes(pairs));
       return pairs;
     }
   }
 
-  /// The requests of the next step. Together the speculative ones ask for about twice `wanted`.
-  public static List<Request> plan(ScanCursor cursor, int wanted, Router router) {
+  /// The size of the keys and values.
+  public static long bytes(List<KvPair> pairs) {
+    long bytes = 0;
+    for (var pair : pairs) {
+      bytes += (long) pair.getKey().size() + pair.getValue().size();
+    }
+    return bytes;
+  }
+
+  /// The requests of the next step, for up to `limit` pairs. Together the speculative ones ask for
+  /// about twice as many as the first.
+  public static List<Request> plan(ScanCursor cursor, int limit, Router router) {
+    int wanted = Math.min(limit, cursor.pageLimit().pairs());
     var requests = new ArrayList<>(List.of(new Request(cursor.copy(), wanted, 0)));
     int width = width(cursor, wanted);
     int share = (int) Math.min(wanted, 2L * wanted / width + 1);

@@ -6,29 +6,32 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import kvproto.kvrpcpb.Context;
 
-/// Limits the bytes that batch gets and scans may fetch. A caller can then ask for many values at
-/// once without knowing their sizes. Thread-safe.
+/// Limits the bytes of each response to a batch get and, for [BatchGetParts], of all together.
+/// Thread-safe.
 public final class ResponseBudget {
-  private static final ResponseBudget UNLIMITED = new ResponseBudget(0, 0, new AtomicLong());
+  private static final ResponseBudget PER_RESPONSE = new ResponseBudget(0);
   private static final ThreadLocal<ResponseBudget> CURRENT =
-      ThreadLocal.withInitial(() -> UNLIMITED);
+      ThreadLocal.withInitial(() -> PER_RESPONSE);
 
   private static final int SHARE_BYTES_MIN = 128 << 10;
 
   private final int bytesMax;
-  private final int responseBytesMax;
-  private final AtomicLong bytes;
+  private final AtomicLong bytes = new AtomicLong();
+  private volatile boolean isExceeded;
 
-  /// A limit of 0 means none.
-  private ResponseBudget(int bytesMax, int responseBytesMax, AtomicLong bytes) {
+  /// @param bytesMax for all responses; 0 for none
+  ResponseBudget(int bytesMax) {
     this.bytesMax = bytesMax;
-    this.responseBytesMax = responseBytesMax;
-    this.bytes = bytes;
   }
 
-  /// Runs blocking reads on this thread. They throw [RejectedException] beyond `bytesMax`.
-  public static <T> T within(int bytesMax, Supplier<T> reads) {
-    CURRENT.set(new ResponseBudget(bytesMax, bytesMax, new AtomicLong()));
+  /// The budget of the batch gets that this thread starts.
+  public static ResponseBudget current() {
+    return CURRENT.get();
+  }
+
+  /// Runs blocking batch gets on this thread. They throw [RejectedException] if it is exceeded.
+  <T> T run(Supplier<T> reads) {
+    CURRENT.set(this);
     try {
       return reads.get();
     } finally {
@@ -36,33 +39,41 @@ public final class ResponseBudget {
     }
   }
 
-  /// The budget of the reads that this thread starts.
-  public static ResponseBudget current() {
-    return CURRENT.get();
+  long bytes() {
+    return bytes.get();
   }
 
-  /// The budget for one of the parallel requests of a batch.
-  public ResponseBudget share(int keys, int allKeys) {
-    return bytesMax == 0
-        ? this
-        : perResponse((int) Math.max(SHARE_BYTES_MIN, (long) bytesMax * keys / allKeys));
+  boolean isExceeded() {
+    return isExceeded;
   }
 
-  /// The same budget with a further limit for each response, unless that is 0.
-  public ResponseBudget perResponse(int limit) {
-    boolean isLower = limit > 0 && (responseBytesMax == 0 || limit < responseBytesMax);
-    return isLower ? new ResponseBudget(bytesMax, limit, bytes) : this;
+  /// Makes the store refuse a response that is too large. The parallel requests of a batch share
+  /// the budget.
+  public Context.Builder addTo(Context.Builder context, int keys, int allKeys) {
+    return context.setCairnResponseBytesMax(
+        bytesMax == 0
+            ? PageLimit.responseBytesMax(keys)
+            : (int) Math.max(SHARE_BYTES_MIN, (long) bytesMax * keys / allKeys));
   }
 
-  /// Makes the store refuse a response that is too large.
-  public Context.Builder addTo(Context.Builder context) {
-    return context.setCairnResponseBytesMax(responseBytesMax);
+  /// Called after such a refusal. Throws [RejectedException] unless the request may be split.
+  public void onTooLarge() {
+    if (bytesMax > 0) {
+      throw exceeded();
+    }
   }
 
   /// Counts a response, and throws [RejectedException] if that exceeds the budget.
   public void charge(MessageLite response) {
-    if (bytesMax > 0 && bytes.addAndGet(response.getSerializedSize()) > bytesMax) {
-      throw new RejectedException("the result has more than " + bytesMax + " bytes", null);
+    if (!equals(PER_RESPONSE)
+        && bytes.addAndGet(response.getSerializedSize()) > bytesMax
+        && bytesMax > 0) {
+      throw exceeded();
     }
+  }
+
+  private RejectedException exceeded() {
+    isExceeded = true;
+    return new RejectedException("the result has more than " + bytesMax + " bytes", null);
   }
 }

@@ -16,6 +16,7 @@ public final class ScanCursor {
 
   private final KeyCodec codec;
   private final boolean reverse;
+  private final PageLimit pageLimit;
   private ByteString low;
   private ByteString high;
 
@@ -33,16 +34,22 @@ public final class ScanCursor {
 
   /// Covers `low` (inclusive) to `high` (exclusive; empty for unbounded).
   public ScanCursor(KeyCodec codec, ByteString low, ByteString high, boolean reverse) {
+    this(codec, low, high, reverse, new PageLimit());
+  }
+
+  private ScanCursor(
+      KeyCodec codec, ByteString low, ByteString high, boolean reverse, PageLimit pageLimit) {
     this.codec = codec;
+    this.pageLimit = pageLimit;
     this.reverse = reverse;
     this.low = low;
     this.high = high;
     this.storedHigh = high.isEmpty() ? Key.EMPTY : codec.toStored(high);
   }
 
-  /// Another cursor at the same position.
-  ScanCursor copy() {
-    var copy = new ScanCursor(codec, low, high, reverse);
+  /// Another cursor of the same scan, at the same position.
+  public ScanCursor copy() {
+    var copy = new ScanCursor(codec, low, high, reverse, pageLimit);
     copy.storedHigh = storedHigh;
     copy.exhausted = exhausted;
     copy.hasMoved = hasMoved;
@@ -54,6 +61,10 @@ public final class ScanCursor {
         && low.equals(other.low)
         && high.equals(other.high)
         && storedHigh.equals(other.storedHigh);
+  }
+
+  PageLimit pageLimit() {
+    return pageLimit;
   }
 
   long shortRegions() {

@@ -18,6 +18,8 @@ public final class StepContext {
   /// The transactions whose bodies are running.
   private final Map<Thread, KvTransaction> open = new ConcurrentHashMap<>();
 
+  private volatile boolean hasTransacted;
+
   StepContext(RunRecord run, CoordinatorContext context) {
     this.run = run;
     this.context = context;
@@ -59,9 +61,15 @@ public final class StepContext {
   }
 
   /// Runs `body` in a transaction behind the coordinator's [Barrier], so that this action, confirm
-  /// or compensation takes effect at most once. Call it once per call of the step: a second body
-  /// counts as a duplicate. If the compensation or confirm uses it, the action must too.
+  /// or compensation takes effect at most once. Once it has succeeded, a second call throws
+  /// [IllegalStateException]. If the compensation or confirm uses it, the action must too.
   public void transact(Consumer<KvTransaction> body) {
+    if (hasTransacted) {
+      throw new IllegalStateException(
+          "step '"
+              + stepName()
+              + "' calls transact twice, but its barrier applies only one transaction; put all writes into that one");
+    }
     var barrier = context.barrier();
     switch (run.progress().phase()) {
       case RUNNING -> barrier.apply(idempotencyKey(), txn -> runBody(txn, body));
@@ -69,6 +77,7 @@ public final class StepContext {
       case COMPENSATING -> barrier.cancel(idempotencyKey(), txn -> runBody(txn, body));
       case COMPLETED, COMPENSATED -> throw new IllegalStateException("the run is finished");
     }
+    hasTransacted = true;
   }
 
   private void runBody(KvTransaction txn, Consumer<KvTransaction> body) {

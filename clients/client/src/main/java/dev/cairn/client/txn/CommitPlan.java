@@ -36,8 +36,15 @@ record CommitPlan(
     static final Locks NONE = new Locks(Set.of(), Map.of(), 0, false);
   }
 
-  /// The encoded size of all mutations.
-  long bytes() {
-    return mutations.values().stream().mapToLong(Mutation::getSerializedSize).sum();
+  /// Whether it needs several prewrites even in one Region.
+  boolean isLarge() {
+    long bytes = (long) mutations.size() * primary.size();
+    for (var mutation : mutations.values()) {
+      bytes += mutation.getSerializedSize();
+      if (RegionGroups.isLarge(mutations.size(), bytes)) {
+        return true;
+      }
+    }
+    return false;
   }
 }

@@ -6,21 +6,26 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.error.Invariant;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.error.RejectedException;
+import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.routing.Attempt;
 import dev.cairn.client.routing.CallDeadline;
 import dev.cairn.client.routing.RegionLocation;
 import dev.cairn.client.txn.CommitOutcome.RolledBack;
 import dev.cairn.client.txn.RegionGroups.Next;
+import dev.cairn.client.txn.RegionGroups.RegionAction;
 import dev.cairn.client.txn.RegionGroups.RequestBuilder;
 import dev.cairn.client.txn.TimestampedRequests.RegionAttempt;
 import dev.cairn.net.txn.LockInfos;
+import dev.cairn.net.txn.RequestSources;
 import dev.cairn.net.txn.TxnStatus;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -33,6 +38,7 @@ import kvproto.kvrpcpb.CommitResponse;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.LockInfo;
+import kvproto.kvrpcpb.Mutation;
 import kvproto.kvrpcpb.PrewriteRequest;
 import kvproto.kvrpcpb.PrewriteRequest.PessimisticAction;
 import kvproto.kvrpcpb.PrewriteResponse;
@@ -47,7 +53,8 @@ import org.jspecify.annotations.Nullable;
 /// | many | 2PC | the primary key is committed, at a timestamp from PD |
 ///
 /// A transaction whose reads need validation always uses 2PC, because the other protocols commit
-/// before the client knows the commit ts.
+/// before the client knows the commit ts. So does one of more than a MiB: after a lost prewrite, an
+/// async commit could not be rolled back.
 ///
 /// Every request is retried if its response is lost. [CommitTracker] decides the outcome.
 final class Committer {
@@ -58,6 +65,10 @@ final class Committer {
   private final TxnHeartbeater heartbeater;
   private final CommitPlan plan;
   private final boolean isAsync;
+  private final boolean isLarge;
+
+  /// A large transaction has a hashed copy, since a search of the sorted map compares many keys.
+  private final Map<ByteString, Mutation> mutations;
 
   private final CommitTracker tracker;
   private final AtomicLong commitTs = new AtomicLong();
@@ -68,6 +79,9 @@ final class Committer {
 
   /// The start ts of the transaction that a prewrite of each key has last waited for.
   private final Map<ByteString, Long> awaited = new ConcurrentHashMap<>();
+
+  /// The keys that a large transaction has begun to prewrite.
+  private final Set<ByteString> sentKeys = ConcurrentHashMap.newKeySet();
 
   /// The results of the prewrites sent as soon as the start ts arrived.
   private List<RegionAttempt<PrewriteResponse>> initialPrewrites = List.of();
@@ -87,9 +101,12 @@ final class Committer {
     this.config = plan.validator() == null ? config : config.withTwoPhaseCommit();
     this.heartbeater = heartbeater;
     this.plan = plan;
-    this.isAsync = plan.mutations().size() <= this.config.asyncCommitKeysMax();
+    this.isLarge = plan.isLarge();
+    this.mutations = isLarge ? new HashMap<>(plan.mutations()) : plan.mutations();
+    int keyCount = plan.mutations().size();
+    this.isAsync = keyCount <= this.config.asyncCommitKeysMax() && (!isLarge || keyCount == 1);
     this.isTwoPhase = !isAsync;
-    this.tracker = new CommitTracker(plan.mutations().size(), isAsync, this.config.onePhase());
+    this.tracker = new CommitTracker(keyCount, isAsync, this.config.onePhase());
     // Readers wait for a lock without min_commit_ts instead of pushing it. Each push would cause
     // another validation, so a transaction might never commit a key that is read often.
     this.minCommitTs = plan.validator() == null ? plan.startTs() + 1 : 0;
@@ -153,7 +170,14 @@ final class Committer {
     return tracker;
   }
 
+  /// A close of the client waits until a large commit has ended and removed its locks.
   CommitOutcome run(CallDeadline deadline) {
+    return isLarge
+        ? sender.cluster().delayingClose(() -> commitOrRollBack(deadline))
+        : commitOrRollBack(deadline);
+  }
+
+  private CommitOutcome commitOrRollBack(CallDeadline deadline) {
     var outcome = prewriteAndCommit(deadline);
     // A needless rollback would cost a Raft write, during which the winner cannot use the key.
     if (outcome instanceof RolledBack
@@ -173,16 +197,11 @@ final class Committer {
       if (needsTsFromPd || (storesPickCommitTs && plan.locks().mayBeAheadOfPd())) {
         minCommitTs = sender.timestampAtLeast(plan.locks().forUpdateTs(), deadline) + 1;
       }
-      if (plan.bytes() > RegionGroups.REQUEST_BYTES_MAX || plan.validator() != null) {
+      if (isLarge || plan.validator() != null) {
+        heartbeater.expectKeys(plan.mutations().size());
         heartbeater.start(plan.primary());
       }
-      regions.forEachRegion(
-          remainingKeys(deadline),
-          key ->
-              Invariant.present(plan.mutations().get(key), "the mutation of a key")
-                  .getSerializedSize(),
-          deadline,
-          (location, keys) -> prewrite(location, keys, deadline));
+      prewriteAll(deadline);
     } catch (CairnException error) {
       return tracker.endWith(error);
     }
@@ -198,6 +217,28 @@ final class Committer {
     long finalCommitTs = commitTs.get();
     commitLocks(finalCommitTs);
     return tracker.endCommitted(finalCommitTs);
+  }
+
+  private void prewriteAll(CallDeadline deadline) {
+    RegionAction action = (location, keys) -> prewrite(location, keys, deadline);
+    var keys = remainingKeys(deadline);
+    if (!isAsync && isLarge) {
+      // Heartbeats renew only the primary lock. Without it, others would roll the transaction back.
+      regions.forEachRegion(List.of(plan.primary()), this::bytes, deadline, action);
+      keys = keys.stream().filter(key -> !key.equals(plan.primary())).toList();
+    }
+    if (!tracker.isRefused()) {
+      regions.forEachRegion(keys, this::bytes, deadline, action);
+    }
+  }
+
+  private Mutation mutation(ByteString key) {
+    return Invariant.present(mutations.get(key), "the mutation of a key");
+  }
+
+  /// What a key adds to a prewrite's Raft entry, in which each lock has a copy of the primary key.
+  private int bytes(ByteString key) {
+    return mutation(key).getSerializedSize() + plan.primary().size();
   }
 
   /// Starts committing the locks if these responses alone commit the transaction, before the caller
@@ -217,12 +258,8 @@ final class Committer {
   /// waking another thread.
   private void commitLocks(long ts) {
     if (isLockCommitStarted.compareAndSet(false, true)) {
-      sender.runInBackground(() -> commit(keys(), ts));
+      commitInBackground(ts);
     }
-  }
-
-  private List<ByteString> keys() {
-    return List.copyOf(plan.mutations().keySet());
   }
 
   /// The keys still to prewrite.
@@ -247,6 +284,12 @@ final class Committer {
   }
 
   private Next prewrite(RegionLocation location, List<ByteString> keys, CallDeadline deadline) {
+    if (isLarge && !tracker.isRefused()) {
+      if (sender.cluster().isClosing()) {
+        throw new UnavailableException("the client is closed", null);
+      }
+      sentKeys.addAll(keys);
+    }
     if (!tracker.beforePrewrite(keys.size())) {
       return Next.DONE;
     }
@@ -287,7 +330,7 @@ final class Committer {
             .setPrimaryLock(plan.primary())
             .setStartVersion(plan.startTs())
             .setLockTtl(lockMillis)
-            .setTxnSize(keys.size())
+            .setTxnSize(isLarge ? plan.mutations().size() : keys.size())
             .setMinCommitTs(minCommitTs)
             // Bounds the commit ts if a read in the future has pushed the store's max_ts, which
             // would make the commit invisible.
@@ -303,7 +346,7 @@ final class Committer {
             .setIndex(request.getMutationsCount())
             .setExpectedForUpdateTs(expectedTs);
       }
-      request.addMutations(plan.mutations().get(key));
+      request.addMutations(mutation(key));
       if (plan.locks().forUpdateTs() != 0) {
         request.addPessimisticActions(
             plan.locks().keys().contains(key)
@@ -325,20 +368,8 @@ final class Committer {
         return fail(error);
       }
     }
-    for (var error : response.getErrorsList()) {
-      for (var lock : LockInfos.holders(error.getLocked())) {
-        var status = resolver.resolve(lock, 0, deadline);
-
-        if (status instanceof TxnStatus.Alive) {
-          plan.lockWaits().check(lock.getKey());
-        }
-        if (mustYield(lock, status)) {
-          return fail(error);
-        }
-      }
-    }
     if (response.getErrorsCount() > 0) {
-      return retry(deadline);
+      return onLocked(response.getErrorsList(), deadline);
     }
     long storeTs = inOnePhase ? response.getOnePcCommitTs() : response.getMinCommitTs();
     if (storeTs == 0) {
@@ -350,14 +381,27 @@ final class Committer {
     return Next.DONE;
   }
 
+  private Next onLocked(List<KeyError> errors, CallDeadline deadline) {
+    for (var txn : TxnLocks.byTransaction(errors.stream().map(KeyError::getLocked).toList())) {
+      if (resolver.resolve(txn, deadline) instanceof TxnStatus.Alive) {
+        plan.lockWaits().check(txn.checked().getKey());
+        var ahead = txn.locks().stream().filter(this::mustYield).findFirst();
+        if (ahead.isPresent()) {
+          return fail(KeyError.newBuilder().setLocked(ahead.get()).build());
+        }
+      }
+    }
+    return retry(deadline);
+  }
+
   /// Prewrites have no deadlock detection, so only the younger of two transactions waits for the
   /// other. The holder of a pessimistic lock may be waiting for another key of this one, whatever
   /// its age. After a lost response it always waits: that request may still commit it.
-  private boolean mustYield(LockInfo lock, TxnStatus status) {
+  private boolean mustYield(LockInfo lock) {
     boolean mayDeadlock =
         lock.getLockVersion() > plan.startTs()
             || (LockInfos.isPessimistic(lock) && plan.mutations().size() > 1);
-    return status instanceof TxnStatus.Alive && mayDeadlock && !mayStillCommit();
+    return mayDeadlock && !mayStillCommit();
   }
 
   /// With validation, a prewrite cannot commit the transaction.
@@ -400,7 +444,7 @@ final class Committer {
           if (!response.hasError()) {
             long finalCommitTs =
                 response.getCommitVersion() == 0 ? ts : response.getCommitVersion();
-            sender.runInBackground(() -> commit(keys(), finalCommitTs));
+            commitInBackground(finalCommitTs);
             return tracker.endCommitted(finalCommitTs);
           }
           if (!response.getError().hasCommitTsExpired()) {
@@ -446,25 +490,31 @@ final class Committer {
   }
 
   /// Commits the remaining locks of a committed transaction, so that readers need not resolve them.
-  private void commit(List<ByteString> keys, long ts) {
-    regions.sendToEachRegion(
-        keys,
+  private void commitInBackground(long ts) {
+    regions.cleanUp(
+        plan.mutations()::keySet,
+        plan.primary(),
         Rpc.COMMIT,
         (context, part) -> commitRequest(context, part, ts),
-        sender.deadlineIn(config.timeout()));
+        config.timeout());
   }
 
   private void rollBackAsync() {
-    sender.runInBackground(() ->
-        regions.sendToEachRegion(
-            keys(),
-            Rpc.ROLLBACK,
-            (context, part) ->
-                BatchRollbackRequest.newBuilder()
-                    .setContext(context)
-                    .setStartVersion(plan.startTs())
-                    .addAllKeys(part)
-                    .build(),
-            sender.deadlineIn(config.timeout())));
+    // A rollback also writes a record for a key that has no lock.
+    boolean locksOnlySentKeys = isLarge && plan.locks().forUpdateTs() == 0;
+    regions.cleanUp(
+        () ->
+            plan.mutations().keySet().stream()
+                .filter(key -> !locksOnlySentKeys || sentKeys.contains(key))
+                .toList(),
+        plan.primary(),
+        Rpc.ROLLBACK,
+        (context, part) ->
+            BatchRollbackRequest.newBuilder()
+                .setContext(context.setRequestSource(RequestSources.VERIFIED))
+                .setStartVersion(plan.startTs())
+                .addAllKeys(part)
+                .build(),
+        config.timeout());
   }
 }

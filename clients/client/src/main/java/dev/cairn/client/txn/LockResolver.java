@@ -4,184 +4,147 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.routing.CallDeadline;
-import dev.cairn.client.routing.RegionLocation;
 import dev.cairn.client.routing.ScanCursor;
 import dev.cairn.client.txn.RegionGroups.Next;
 import dev.cairn.net.txn.DamagedTxnException;
+import dev.cairn.net.txn.DecidedTxns;
 import dev.cairn.net.txn.LockInfos;
 import dev.cairn.net.txn.TxnStatus;
 import dev.cairn.net.txn.TxnStatusResolver;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import kvproto.kvrpcpb.CheckTxnStatusRequest;
 import kvproto.kvrpcpb.CheckTxnStatusResponse;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.LockInfo;
 import kvproto.kvrpcpb.Op;
-import kvproto.kvrpcpb.PessimisticRollbackRequest;
-import kvproto.kvrpcpb.ResolveLockRequest;
-import kvproto.kvrpcpb.ScanLockRequest;
 
-/// Resolves a blocking lock: asks [TxnStatusResolver] for its transaction's status and, if that has
-/// finished, commits or rolls back the lock.
+/// Resolves blocking locks: asks [TxnStatusResolver] for their transaction's status and, if that
+/// has finished, has [LockRemover] commit or roll them back. The calls of a client share one status
+/// check of a dead transaction, and one request for each of its Regions. Thread-safe.
 final class LockResolver {
-  private static final int SCANNED_LOCKS_MAX = 1_024;
+  private static final int PAGE_LOCKS = 1_024;
 
   private final RegionRequestSender sender;
   private final RegionGroups regions;
+  private final LockRemover remover;
+  private final DecidedTxns decidedTxns = new DecidedTxns();
+
+  /// The running status checks of transactions that may be dead, by start ts.
+  private final Map<Long, CompletableFuture<Boolean>> checks = new ConcurrentSkipListMap<>();
 
   LockResolver(RegionRequestSender sender) {
     this.sender = sender;
     this.regions = new RegionGroups(sender);
+    this.remover = new LockRemover(sender, decidedTxns);
   }
 
-  /// Resolves a lock. For a reader the lock is removed in the background, since the status is
-  /// enough to continue.
-  ///
-  /// @param readerTs the read ts; 0 for a writer, which cannot bypass locks
-  TxnStatus resolve(LockInfo lock, long readerTs, CallDeadline deadline) {
+  /// Resolves locks for a reader. They are removed in the background, since the status is enough to
+  /// continue.
+  TxnStatus resolveForRead(TxnLocks txn, long readTs, CallDeadline deadline) {
     long now = sender.timestamp(deadline);
-    var txnStatus = new TxnStatusResolver<>(new StatusRpcs(deadline), readerTs, now).resolve(lock);
-    if (txnStatus instanceof TxnStatus.Alive) {
-      deadline.recordError(
-          "key " + KeyErrorMapper.formatKey(lock.getKey()) + " is locked by a running transaction");
-    }
-    if (txnStatus instanceof TxnStatus.Decided decided) {
+    var status = status(txn, readTs, now, deadline);
+    if (status instanceof TxnStatus.Decided decided) {
       long commitTs = decided.commitTs();
-      if (readerTs == 0) {
-        removeLock(lock, commitTs, deadline);
-      } else {
-        sender.runInBackground(() -> removeLock(lock, commitTs, deadline));
-      }
+      sender.runInBackground(
+          () -> remover.remove(txn, commitTs, txn.mayHaveMore(commitTs, now), deadline));
     }
-    return txnStatus;
+    return status;
   }
 
-  /// Resolves a lock for a writer, together with those that its holders have on `keys`, which lie
-  /// in one Region. Returns false if a holder is still running.
-  boolean resolveAmong(
-      LockInfo lock, RegionLocation location, List<ByteString> keys, CallDeadline deadline) {
-    boolean isFree = true;
-    for (var holder : LockInfos.holders(lock)) {
-      if (!(resolve(holder, 0, deadline) instanceof TxnStatus.Decided decided)) {
-        isFree = false;
-      } else if (LockInfos.isPessimistic(holder)) {
-        var unused =
-            sender.sendOnce(
-                location,
-                Rpc.PESSIMISTIC_ROLLBACK,
-                context -> release(holder).setContext(context).addAllKeys(keys).build(),
-                deadline);
-      } else {
-        resolveAll(location, holder, decided, deadline);
-      }
+  /// Resolves locks for a writer, which cannot bypass them.
+  TxnStatus resolve(TxnLocks txn, CallDeadline deadline) {
+    return resolve(txn, false, deadline);
+  }
+
+  /// The same. With `wholeRegions`, even a small transaction's other locks in those Regions go too.
+  TxnStatus resolve(TxnLocks txn, boolean wholeRegions, CallDeadline deadline) {
+    long now = sender.timestamp(deadline);
+    var status = status(txn, 0, now, deadline);
+    if (status instanceof TxnStatus.Decided decided) {
+      long commitTs = decided.commitTs();
+      deadline.recordError(lockedBy(txn, "a finished transaction, whose locks are being removed"));
+      remover.remove(txn, commitTs, wholeRegions || txn.mayHaveMore(commitTs, now), deadline);
     }
-    return isFree;
+    return status;
   }
 
-  /// Makes one attempt to remove all of a Region's locks of the transaction that holds `lock`.
-  private void resolveAll(
-      RegionLocation location, LockInfo lock, TxnStatus.Decided decided, CallDeadline deadline) {
-    var unused =
-        sender.sendOnce(
-            location,
-            Rpc.RESOLVE_LOCK,
-            context ->
-                ResolveLockRequest.newBuilder()
-                    .setContext(context)
-                    .setStartVersion(lock.getLockVersion())
-                    .setCommitVersion(decided.commitTs())
-                    .build(),
-            deadline);
+  private TxnStatus status(TxnLocks txn, long readerTs, long now, CallDeadline deadline) {
+    var lock = txn.checked();
+    var own = new CompletableFuture<Boolean>();
+    boolean mayBeDead = LockInfos.hasExpired(lock, now) || txn.isLarge();
+    var other = mayBeDead ? checks.putIfAbsent(txn.startTs(), own) : null;
+    try {
+      if (other != null) {
+        var unused = sender.await(other, sender.router().speculationOf(deadline));
+      }
+      TxnStatus status = decidedTxns.get(lock);
+      if (status == null) {
+        status = new TxnStatusResolver<>(new StatusRpcs(deadline), readerTs, now).resolve(lock);
+        decidedTxns.add(lock, status, now);
+      }
+      if (status instanceof TxnStatus.Alive) {
+        deadline.recordError(lockedBy(txn, "a running transaction"));
+      }
+      return status;
+    } finally {
+      checks.remove(txn.startTs(), own);
+      own.complete(true);
+    }
   }
 
-  private static PessimisticRollbackRequest.Builder release(LockInfo lock) {
-    return PessimisticRollbackRequest.newBuilder()
-        .setStartVersion(lock.getLockVersion())
-        .setForUpdateTs(lock.getLockForUpdateTs());
+  private static String lockedBy(TxnLocks txn, String holder) {
+    return "key " + KeyErrorMapper.formatKey(txn.checked().getKey()) + " is locked by " + holder;
   }
 
-  /// The status of a lock's transaction if all time had passed: it is rolled back unless it has
+  /// Resolves locks as if all time had passed: their transaction is rolled back unless it has
   /// committed. A pessimistic primary lock gets a rollback record too, or its owner could still
   /// commit.
-  TxnStatus expire(LockInfo lock, CallDeadline deadline) {
-    return new TxnStatusResolver<>(new StatusRpcs(deadline), 0, Timestamps.MAX)
-        .resolve(lock.toBuilder().setLockType(Op.Lock).build());
+  TxnStatus expire(TxnLocks txn, CallDeadline deadline) {
+    var status =
+        new TxnStatusResolver<>(new StatusRpcs(deadline), 0, Timestamps.MAX)
+            .resolve(txn.checked().toBuilder().setLockType(Op.Lock).build());
+    if (status instanceof TxnStatus.Decided decided) {
+      remover.remove(txn, decided.commitTs(), true, deadline);
+    }
+    return status;
   }
 
-  /// Scans the range's first Region for put and delete locks, and removes all of the Region's locks
-  /// of each transaction that has finished or expired.
-  void resolveInRegion(ScanCursor range, CallDeadline deadline) {
-    long now = sender.timestamp(deadline);
-    var location = sender.locate(range, deadline);
-    var found =
-        sender
-            .sendOnce(
-                location,
-                Rpc.SCAN_LOCK,
-                context ->
-                    ScanLockRequest.newBuilder()
-                        .setContext(context)
-                        .setStartKey(range.low())
-                        .setEndKey(range.high())
-                        .setMaxVersion(now)
-                        .setLimit(SCANNED_LOCKS_MAX)
-                        .build(),
-                deadline)
-            .response();
-    var checked = new HashSet<Long>();
-    for (var lock : found == null ? List.<LockInfo>of() : found.getLocksList()) {
-      boolean isChange = lock.getLockType() == Op.Put || lock.getLockType() == Op.Del;
-      if (isChange
-          && checked.add(lock.getLockVersion())
-          && resolve(lock, 0, deadline) instanceof TxnStatus.Decided decided) {
-        resolveAll(location, lock, decided, deadline);
+  /// Scans a range for put and delete locks, and resolves those of each transaction that has
+  /// finished or expired. Ends early if a store is still removing them.
+  void resolveInRange(ScanCursor range, CallDeadline deadline) {
+    long maxStartTs = sender.timestamp(deadline);
+    var running = new HashSet<Long>();
+    var finished = new HashSet<Long>();
+    var scanner = new LockScanner(sender, range, PAGE_LOCKS);
+    boolean isRemoving = false;
+    while (!scanner.isDone() && !isRemoving) {
+      for (var txn :
+          TxnLocks.byTransaction(LockScanner.changes(scanner.next(maxStartTs, deadline)))) {
+        if (running.contains(txn.startTs())) {
+          if (txn.locks().size() == PAGE_LOCKS) {
+            // It may have millions of locks. Until it ends, only older ones hold back a watch.
+            maxStartTs = txn.startTs() - 1;
+          }
+        } else if (resolve(txn, true, deadline) instanceof TxnStatus.Decided) {
+          isRemoving |= !finished.add(txn.startTs());
+        } else {
+          running.add(txn.startTs());
+        }
       }
     }
   }
 
-  private static RejectedException unresolvable(LockInfo lock, KeyError error) {
+  static RejectedException unresolvable(LockInfo lock, KeyError error) {
     return new RejectedException(
         "cannot resolve the lock on key "
             + KeyErrorMapper.formatKey(lock.getKey())
             + ": "
             + KeyErrorMapper.format(error),
         error.getCairnIsDamaged() ? new DamagedTxnException(error) : null);
-  }
-
-  /// `commitTs` is 0 for a rollback.
-  void removeLock(LockInfo lock, long commitTs, CallDeadline deadline) {
-    var key = lock.getKey();
-    if (LockInfos.isPessimistic(lock)) {
-      var response =
-          sender.sendWithRetry(
-              key,
-              Rpc.PESSIMISTIC_ROLLBACK,
-              context -> release(lock).setContext(context).addKeys(key).build(),
-              deadline);
-      response.getErrorsList().forEach(error -> throwIfRefused(lock, error));
-      return;
-    }
-    var response =
-        sender.sendWithRetry(
-            key,
-            Rpc.RESOLVE_LOCK,
-            context ->
-                ResolveLockRequest.newBuilder()
-                    .setContext(context)
-                    .setStartVersion(lock.getLockVersion())
-                    .setCommitVersion(commitTs)
-                    .addKeys(key)
-                    .build(),
-            deadline);
-    throwIfRefused(lock, response.getError());
-  }
-
-  /// Other errors mean that the lock has changed, which the caller's retry finds out.
-  private static void throwIfRefused(LockInfo lock, KeyError error) {
-    if (!error.getAbort().isEmpty() && !error.getAbort().startsWith("Txn(")) {
-      throw unresolvable(lock, error);
-    }
   }
 
   /// Sends the status checks of one call, with retries, and to all Regions in parallel.

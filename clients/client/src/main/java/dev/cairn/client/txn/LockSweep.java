@@ -2,25 +2,25 @@ package dev.cairn.client.txn;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
-import dev.cairn.client.routing.CallDeadline;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.Router;
 import dev.cairn.client.routing.ScanCursor;
+import dev.cairn.net.txn.TxnStatus;
 import io.opentelemetry.api.trace.TracerProvider;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import kvproto.kvrpcpb.LockInfo;
-import kvproto.kvrpcpb.Op;
-import kvproto.kvrpcpb.ScanLockRequest;
 import org.jspecify.annotations.Nullable;
 
 /// Not a public API. Finds the prewritten changes of a keyspace, and commits or rolls back those of
 /// transactions that have finished or expired. Thread-safe.
 public final class LockSweep {
-  private static final int PAGE_LOCKS = 1_024;
+  /// Small, because many parts are scanned at once.
+  private static final int PAGE_LOCKS = 128;
 
   private final RegionRequestSender sender;
   private final LockResolver resolver;
@@ -44,9 +44,10 @@ public final class LockSweep {
   /// Returns all locks, and resolves none.
   public List<LockInfo> list() {
     var locks = new ArrayList<LockInfo>();
-    var range = wholeKeyspace();
-    while (!range.isDone()) {
-      locks.addAll(nextPage(range, sender.deadlineIn(timeout)));
+    var scanner = new LockScanner(sender, wholeKeyspace(), PAGE_LOCKS);
+    while (!scanner.isDone()) {
+      var deadline = sender.deadlineIn(timeout);
+      locks.addAll(scanner.next(sender.timestamp(deadline), deadline));
     }
     return locks;
   }
@@ -58,52 +59,22 @@ public final class LockSweep {
   }
 
   private Optional<Key> sweep(ScanCursor range) {
-    var codec = sender.codec();
+    var scanner = new LockScanner(sender, range, PAGE_LOCKS);
+    var running = new HashSet<Long>();
     Optional<Key> found = Optional.empty();
-    while (!range.isDone()) {
+    while (!scanner.isDone()) {
       var deadline = sender.deadlineIn(timeout);
-      var page = new ScanCursor(codec, range.low(), range.high(), false);
-      var change =
-          nextPage(range, deadline).stream()
-              .filter(lock -> lock.getLockType() == Op.Put || lock.getLockType() == Op.Del)
-              .findFirst();
-      if (change.isPresent()) {
-        found = Optional.of(Key.of(codec.toUser(change.get().getKey()).toByteArray()));
-        resolver.resolveInRegion(page, deadline);
+      var changes = LockScanner.changes(scanner.next(sender.timestamp(deadline), deadline));
+      if (!changes.isEmpty()) {
+        found = Optional.of(Key.of(sender.codec().toUser(changes.get(0).getKey()).toByteArray()));
+      }
+      for (var txn : TxnLocks.byTransaction(changes)) {
+        if (!running.contains(txn.startTs())
+            && resolver.resolve(txn, true, deadline) instanceof TxnStatus.Alive) {
+          running.add(txn.startTs());
+        }
       }
     }
     return found;
-  }
-
-  /// Moves the cursor past the returned locks.
-  private List<LockInfo> nextPage(ScanCursor range, CallDeadline deadline) {
-    var request =
-        ScanLockRequest.newBuilder()
-            .setStartKey(range.low())
-            .setEndKey(range.high())
-            .setMaxVersion(sender.timestamp(deadline))
-            .setLimit(PAGE_LOCKS);
-    var backoff = sender.backoff();
-    while (true) {
-      var location = sender.locate(range, deadline);
-      var response =
-          sender
-              .sendOnce(
-                  location, Rpc.SCAN_LOCK, context -> request.setContext(context).build(), deadline)
-              .response();
-      if (response == null) {
-        sender.sleepBeforeRetry(backoff.next(), deadline);
-        continue;
-      }
-      if (response.hasError()) {
-        throw KeyErrorMapper.toException(response.getError());
-      }
-      if (response.getLocksCount() < PAGE_LOCKS) {
-        range.skipRegion(location);
-      } else {
-        range.skipThrough(response.getLocks(PAGE_LOCKS - 1).getKey());
-      }
-      return response.getLocksList();
-    }
   }
 }

@@ -8,7 +8,6 @@ import dev.cairn.client.routing.CallDeadline;
 import dev.cairn.client.routing.RegionLocation;
 import dev.cairn.client.txn.RegionGroups.Next;
 import dev.cairn.client.txn.RegionGroups.RegionAction;
-import dev.cairn.net.txn.LockInfos;
 import dev.cairn.net.txn.TxnStatus;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -79,7 +78,7 @@ final class PessimisticLocker {
   /// Whether the latest response named another transaction's lock.
   private volatile boolean isBlocked;
 
-  private @Nullable ByteString primary;
+  private volatile @Nullable ByteString primary;
 
   PessimisticLocker(
       RegionRequestSender sender,
@@ -152,7 +151,8 @@ final class PessimisticLocker {
         regions.forEachRegion(List.of(primaryKey), deadline, action);
         secondaries.remove(primaryKey);
       }
-      regions.forEachRegion(secondaries, deadline, action);
+      heartbeater.expectKeys(secondaries.size());
+      regions.forEachRegion(secondaries, this::lockBytes, deadline, action);
     } catch (CairnException timeout) {
       hasLeftQueue |= isBlocked && deadline.expired();
       failure.compareAndSet(null, timeout);
@@ -162,6 +162,11 @@ final class PessimisticLocker {
       throw reason;
     }
     return values;
+  }
+
+  /// Each lock has a copy of the primary key.
+  private int lockBytes(ByteString key) {
+    return key.size() + Objects.requireNonNull(primary, "set before the first lock").size();
   }
 
   private Next lock(
@@ -189,6 +194,7 @@ final class PessimisticLocker {
       }
       if (response.getErrorsCount() == 0) {
         readValues(keys, response, values);
+        deadline.addProgress(response.getSerializedSize());
         return Next.DONE;
       }
       var error = response.getErrors(0);
@@ -196,11 +202,14 @@ final class PessimisticLocker {
         checkTimeToQueue(error.getLocked().getKey(), due);
         continue;
       }
-      if (error.hasLocked() && keys.size() >= MANY_KEYS) {
-        if (!resolver.resolveAmong(error.getLocked(), location, keys, deadline)) {
+      if (error.hasLocked()) {
+        if (!resolveHolders(error.getLocked(), keys, deadline)) {
           lockWaits.check(error.getLocked().getKey());
         }
         return Next.RETRY;
+      }
+      if (keys.size() > 1 && Snapshot.isAbort(error)) {
+        return Next.SPLIT;
       }
       if (!error.hasConflict() || deadline.expired()) {
         return onKeyError(error, failure, deadline);
@@ -250,6 +259,7 @@ final class PessimisticLocker {
     var failure = new AtomicReference<@Nullable KeyError>();
     regions.forEachRegion(
         keys,
+        this::lockBytes,
         deadline,
         (location, part) -> {
           var response = send(location, part, request(part, ts).setWaitTimeout(NO_WAIT), deadline);
@@ -257,7 +267,7 @@ final class PessimisticLocker {
             return Next.RETRY;
           }
           for (var error : response.getErrorsList()) {
-            if (error.hasLocked() && resolveHolders(error.getLocked(), deadline)) {
+            if (error.hasLocked() && resolveHolders(error.getLocked(), part, deadline)) {
               return Next.RETRY;
             }
             failure.compareAndSet(null, error);
@@ -268,10 +278,11 @@ final class PessimisticLocker {
   }
 
   /// Removes the locks of finished transactions. Returns false if a holder is still running.
-  private boolean resolveHolders(LockInfo lock, CallDeadline deadline) {
+  private boolean resolveHolders(LockInfo lock, List<ByteString> keys, CallDeadline deadline) {
     boolean isFree = true;
-    for (var holder : LockInfos.holders(lock)) {
-      isFree &= !(resolver.resolve(holder, 0, deadline) instanceof TxnStatus.Alive);
+    for (var txn : TxnLocks.byTransaction(List.of(lock))) {
+      isFree &=
+          !(resolver.resolve(txn, keys.size() >= MANY_KEYS, deadline) instanceof TxnStatus.Alive);
     }
     return isFree;
   }
@@ -327,12 +338,6 @@ final class PessimisticLocker {
 
   private Next onKeyError(
       KeyError error, AtomicReference<@Nullable CairnException> failure, CallDeadline deadline) {
-    if (error.hasLocked()) {
-      if (!resolveHolders(error.getLocked(), deadline)) {
-        lockWaits.check(error.getLocked().getKey());
-      }
-      return Next.RETRY;
-    }
     if (error.hasConflict()) {
       deadline.recordError(KeyErrorMapper.format(error));
       return Next.RETRY;
@@ -355,23 +360,24 @@ final class PessimisticLocker {
   }
 
   /// Releases all locks in the background.
-  void release(CallDeadline deadline) {
-    if (requested.isEmpty()) {
+  void release(Duration timeout) {
+    var primaryKey = primary;
+    if (primaryKey == null || requested.isEmpty()) {
       return;
     }
     var keys = List.copyOf(requested);
-    sender.runInBackground(() ->
-        regions.sendToEachRegion(
-            keys,
-            Rpc.PESSIMISTIC_ROLLBACK,
-            (context, part) ->
-                PessimisticRollbackRequest.newBuilder()
-                    .setContext(context)
-                    .setStartVersion(startTs)
-                    // A fair lock whose response was lost has an unknown for_update_ts.
-                    .setForUpdateTs(Long.MAX_VALUE)
-                    .addAllKeys(part)
-                    .build(),
-            deadline));
+    regions.cleanUp(
+        () -> keys,
+        primaryKey,
+        Rpc.PESSIMISTIC_ROLLBACK,
+        (context, part) ->
+            PessimisticRollbackRequest.newBuilder()
+                .setContext(context)
+                .setStartVersion(startTs)
+                // A fair lock whose response was lost has an unknown for_update_ts.
+                .setForUpdateTs(Long.MAX_VALUE)
+                .addAllKeys(part)
+                .build(),
+        timeout);
   }
 }

@@ -36,7 +36,7 @@ public final class ReadLockResolver {
   /// @return the commit ts if it committed at or before `readTs`; 0 if it commits later or never;
   ///   empty if the reader must wait for it
   public OptionalLong resolve(LockInfo lock, long readTs, Duration timeout) {
-    var status = resolver.resolve(lock, readTs, sender.deadlineIn(timeout));
+    var status = resolver.resolveForRead(TxnLocks.of(lock), readTs, sender.deadlineIn(timeout));
     if (status instanceof TxnStatus.Decided decided) {
       return OptionalLong.of(decided.isVisibleAt(readTs) ? decided.commitTs() : 0);
     }

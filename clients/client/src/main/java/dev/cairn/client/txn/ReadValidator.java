@@ -20,7 +20,12 @@ record ReadValidator(
       var gcSafeFor = Snapshot.GC_LIFE_TIME_MIN.minusNanos(sender.nanos() - begunNanos);
       var snapshot =
           new Snapshot(
-              sender, resolver, deadline.remaining(), commitTs, gcSafeFor, this::beforeWait);
+              sender.within(deadline),
+              resolver,
+              deadline.remaining(),
+              commitTs,
+              gcSafeFor,
+              this::beforeWait);
       snapshot.ignoreLocksOf(startTs);
       return snapshot;
     });

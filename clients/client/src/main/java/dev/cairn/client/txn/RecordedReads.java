@@ -1,11 +1,11 @@
 package dev.cairn.client.txn;
 
-import com.google.common.collect.Iterables;
 import com.google.common.hash.HashCode;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import dev.cairn.client.error.ConflictException;
+import dev.cairn.client.routing.BatchGetParts;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,9 +18,6 @@ import org.jspecify.annotations.Nullable;
 /// What a serializable transaction has read from its snapshot. It keeps a hash of each result, so
 /// its size does not depend on the values. Not thread-safe.
 final class RecordedReads {
-  /// Limits the values that a validation holds in memory at once.
-  private static final int BATCH_KEYS = 1_024;
-
   /// One further pair shows a phantom. More show the locks of competing transactions together, so
   /// that all but the youngest fail at once instead of waiting for each other.
   private static final int EXTRA_PAIRS = 256;
@@ -90,10 +87,9 @@ final class RecordedReads {
   /// @param snapshot gives the later snapshot, with the time that is left
   void validate(Supplier<Snapshot> snapshot) {
     validatedRange = null;
-    for (var batch : Iterables.partition(keys.keySet(), BATCH_KEYS)) {
-      var found = snapshot.get().getAll(batch);
-      for (var key : batch) {
-        if (!hash(found.get(key)).equals(keys.get(key))) {
+    for (var part : BatchGetParts.of(keys.keySet(), some -> snapshot.get().getAll(some))) {
+      for (var key : part.keys()) {
+        if (!hash(part.found().get(key)).equals(keys.get(key))) {
           onConflict(key, false);
           throw conflict("key " + KeyErrorMapper.formatKey(key));
         }
@@ -101,9 +97,7 @@ final class RecordedReads {
     }
     for (var range : ranges) {
       validatedRange = range;
-      var found =
-          snapshot.get().scan(range.from, range.to, range.count + EXTRA_PAIRS, range.reverse);
-      if (!hash(found).equals(range.hash)) {
+      if (!reread(range, snapshot).equals(range.hash)) {
         onConflict(range.from, false);
         throw conflict(
             "the range from "
@@ -112,6 +106,17 @@ final class RecordedReads {
                 + (range.to.isEmpty() ? "the end" : KeyErrorMapper.formatKey(range.to)));
       }
     }
+  }
+
+  private static HashCode reread(RangeRead range, Supplier<Snapshot> snapshot) {
+    var hasher = Hashing.sha256().newHasher();
+    var cursor = snapshot.get().cursor(range.from, range.to, range.reverse);
+    for (int count = 0; count <= range.count && !cursor.isDone(); ) {
+      var page = snapshot.get().scanPage(cursor, range.count + EXTRA_PAIRS - count);
+      add(hasher, page.consume(cursor));
+      count += page.pairs().size();
+    }
+    return hasher.hash();
   }
 
   /// Records that the validation in progress fails at `key`.
@@ -139,11 +144,15 @@ final class RecordedReads {
 
   private static HashCode hash(List<KvPair> pairs) {
     var hasher = Hashing.sha256().newHasher();
+    add(hasher, pairs);
+    return hasher.hash();
+  }
+
+  private static void add(Hasher hasher, List<KvPair> pairs) {
     for (var pair : pairs) {
       add(hasher, pair.getKey());
       add(hasher, pair.getValue());
     }
-    return hasher.hash();
   }
 
   private static void add(Hasher hasher, ByteString bytes) {

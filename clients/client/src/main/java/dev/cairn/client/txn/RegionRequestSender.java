@@ -1,12 +1,14 @@
 package dev.cairn.client.txn;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import dev.cairn.base.admission.AdmissionQueue.Permit;
 import dev.cairn.base.admission.AdmissionQueue.Result;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.error.RejectedException;
+import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.policy.ReadMode;
 import dev.cairn.client.routing.Attempt;
 import dev.cairn.client.routing.CallDeadline;
@@ -23,6 +25,7 @@ import io.opentelemetry.api.trace.Tracer;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import kvproto.kvrpcpb.Context;
@@ -38,6 +41,7 @@ final class RegionRequestSender {
   private final KeyCodec codec;
   private final Tracer tracer;
   private final TxnAdmission admission;
+  private final @Nullable CallDeadline enclosing;
 
   RegionRequestSender(TxnCluster cluster, Router router, KeyCodec codec, Tracer tracer) {
     this(
@@ -45,21 +49,49 @@ final class RegionRequestSender {
         router,
         codec,
         tracer,
-        new TxnAdmission(cluster, router.limiter(), TxnAdmission.Mode.TRANSACTIONS));
+        new TxnAdmission(cluster, router.limiter(), TxnAdmission.Mode.TRANSACTIONS),
+        null);
   }
 
   private RegionRequestSender(
-      TxnCluster cluster, Router router, KeyCodec codec, Tracer tracer, TxnAdmission admission) {
+      TxnCluster cluster,
+      Router router,
+      KeyCodec codec,
+      Tracer tracer,
+      TxnAdmission admission,
+      @Nullable CallDeadline enclosing) {
     this.cluster = cluster;
     this.router = router;
     this.codec = codec;
     this.tracer = tracer;
     this.admission = admission;
+    this.enclosing = enclosing;
   }
 
   /// A copy for another use.
   RegionRequestSender in(TxnAdmission.Mode mode) {
-    return new RegionRequestSender(cluster, router, codec, tracer, admission.in(mode));
+    return new RegionRequestSender(cluster, router, codec, tracer, admission.in(mode), enclosing);
+  }
+
+  /// A copy whose deadlines are those of [steps][CallDeadline#asStepOf] of `call`.
+  RegionRequestSender within(CallDeadline call) {
+    return new RegionRequestSender(cluster, router, codec, tracer, admission, call);
+  }
+
+  /// Counts work that no step has counted as progress of the enclosing call, if there is one.
+  void addProgress(long bytes) {
+    if (enclosing != null) {
+      enclosing.addProgress(bytes + RegionGroups.KEY_OVERHEAD_BYTES);
+    }
+  }
+
+  /// The cause of a [RejectedException] for a request that may succeed with fewer keys.
+  static final class TooLargeException extends Exception {
+    private static final long serialVersionUID = 1;
+
+    TooLargeException() {
+      super("the request is too large", null, false, false);
+    }
   }
 
   /// The context of a request to `target`.
@@ -96,12 +128,13 @@ final class RegionRequestSender {
   }
 
   CallDeadline deadlineIn(Duration time) {
-    return router.deadlineIn(time);
+    var deadline = router.deadlineIn(time);
+    return enclosing == null ? deadline : deadline.asStepOf(enclosing);
   }
 
   /// How long the next request may take.
   Duration attemptTimeout(CallDeadline deadline) {
-    return deadline.remainingAtMost(router.attemptTimeout());
+    return deadline.attemptTimeout(router.attemptTimeout());
   }
 
   /// Monotonic time.
@@ -118,6 +151,15 @@ final class RegionRequestSender {
     checkDeadline(deadline);
     router.metrics().onRetry(ClientMetrics.RetryLevel.REQUEST);
     admission.pause(deadline.retryDelay(time), deadline);
+  }
+
+  /// Waits for the work of another call. Returns false if the deadline passes first.
+  boolean await(CompletableFuture<?> work, CallDeadline deadline) {
+    var backoff = backoff();
+    while (!work.isDone() && !deadline.expired()) {
+      cluster.pause(deadline.remainingAtMost(backoff.next()));
+    }
+    return work.isDone();
   }
 
   private static void checkDeadline(CallDeadline deadline) {
@@ -160,6 +202,11 @@ final class RegionRequestSender {
         () -> stored == null ? null : router.cached(stored), deadline);
   }
 
+  /// Waits for the turn of a commit that writes a large value to `key`. The caller releases it.
+  Permit admitLargeCommit(ByteString key, boolean hasLocks, CallDeadline deadline) {
+    return admission.beginLargeCommit(locate(codec.toStored(key), deadline), hasLocks, deadline);
+  }
+
   /// Gets the GC safe point from PD.
   long safePoint(CallDeadline deadline) {
     return retryPdCall(cluster::safePoint, deadline);
@@ -169,12 +216,24 @@ final class RegionRequestSender {
     var backoff = backoff();
     while (true) {
       checkDeadline(deadline);
-      var timestamp = pdCall.apply(deadline.remaining());
+      var timestamp = askPd(pdCall, deadline);
       if (timestamp.isPresent()) {
         return timestamp.getAsLong();
       }
       deadline.recordError(NO_TIMESTAMP);
       sleepBeforeRetry(backoff.next(), deadline);
+    }
+  }
+
+  /// PD is not the cause of a timeout if something else has used up nearly all the time.
+  private static <T> T askPd(Function<Duration, T> pdCall, CallDeadline deadline) {
+    try {
+      return pdCall.apply(deadline.remaining());
+    } catch (UnavailableException timeout) {
+      if (deadline.hasLateError()) {
+        checkDeadline(deadline);
+      }
+      throw timeout;
     }
   }
 
@@ -208,8 +267,7 @@ final class RegionRequestSender {
     var backoff = backoff();
     while (true) {
       var loaded =
-          cluster
-              .region(stored, deadline.remaining())
+          askPd(timeout -> cluster.region(stored, timeout), deadline)
               .map(led -> router.update(led.region(), led.leader()));
       if (loaded.isPresent() && loaded.get().range().contains(stored)) {
         return router.requireAvailable(loaded.get());
@@ -252,10 +310,17 @@ final class RegionRequestSender {
       admission.endRequest(permit, target, rpc, reply, deadline);
     }
     var attempt = classifyReply(target, rpc, reply, deadline);
+    if (enclosing != null && isRead(rpc) && attempt.response() instanceof MessageLite response) {
+      addProgress(response.getSerializedSize());
+    }
     if (attempt.outcome() == Attempt.Outcome.TOO_LARGE) {
-      throw new RejectedException(deadline.lastError(), null);
+      throw new RejectedException(deadline.lastError(), new TooLargeException());
     }
     return attempt;
+  }
+
+  private static boolean isRead(Rpc<?, ?> rpc) {
+    return rpc.equals(Rpc.GET) || rpc.equals(Rpc.BATCH_GET) || rpc.equals(Rpc.SCAN);
   }
 
   /// Updates the router from a reply, and says what became of its request.

@@ -1,41 +1,47 @@
 package dev.cairn.client.txn;
 
+import com.google.common.math.IntMath;
 import com.google.protobuf.ByteString;
-import java.util.List;
+import dev.cairn.client.routing.ScanCursor;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import java.util.function.IntFunction;
 import kvproto.kvrpcpb.KvPair;
 import kvproto.kvrpcpb.Mutation;
 import kvproto.kvrpcpb.Op;
 
-/// Merges a scan with puts and deletions that replace its pairs. Not a public API.
+/// Merges a page of a scan with puts and deletions that replace its pairs. Not a public API.
 public final class ScanOverlay {
-  private ScanOverlay() {}
+  private final NavigableMap<ByteString, Mutation> overlay;
+  private final int limit;
 
-  /// The first `limit` pairs of the merged scan from `from` to `to` (empty for no end).
+  /// For the page of up to `limit` pairs at a cursor.
   ///
   /// @param changes in key order
-  /// @param scan returns the first pairs of the range, up to the given number
-  public static List<KvPair> merge(
-      NavigableMap<ByteString, Mutation> changes,
-      ByteString from,
-      ByteString to,
-      boolean reverse,
-      int limit,
-      IntFunction<List<KvPair>> scan) {
-    var inRange =
-        to.isEmpty() ? changes.tailMap(from, true) : changes.subMap(from, true, to, false);
-    var overlay = reverse ? inRange.descendingMap() : inRange;
+  ScanOverlay(NavigableMap<ByteString, Mutation> changes, ScanCursor at, int limit) {
+    var inRange = within(changes, at.low(), at.high());
+    this.overlay = at.isReverse() ? inRange.descendingMap() : inRange;
+    this.limit = limit;
+  }
+
+  /// A view of the changes from `from` to `to` (empty for no end).
+  public static NavigableMap<ByteString, Mutation> within(
+      NavigableMap<ByteString, Mutation> changes, ByteString from, ByteString to) {
+    return to.isEmpty() ? changes.tailMap(from, true) : changes.subMap(from, true, to, false);
+  }
+
+  /// How many pairs to fetch. Each change hides at most one.
+  int fetchLimit() {
+    return IntMath.saturatedAdd(limit, overlay.size());
+  }
+
+  ScanPage merge(ScanPage fetched) {
     if (overlay.isEmpty()) {
-      return scan.apply(limit);
+      return fetched;
     }
     var found = new TreeMap<ByteString, KvPair>(overlay.comparator());
-    // Each entry of the overlay hides at most one pair.
-    int fetchLimit = (int) Math.min(Integer.MAX_VALUE, (long) limit + overlay.size());
-    scan.apply(fetchLimit).forEach(pair -> found.put(pair.getKey(), pair));
-    // If the scan hit its limit, unread pairs may follow, so merge only up to its last key.
-    var merged = found.size() < fetchLimit ? overlay : overlay.headMap(found.lastKey(), true);
+    fetched.pairs().forEach(pair -> found.put(pair.getKey(), pair));
+    var covered = fetched.resumeAfter();
+    var merged = covered == null ? overlay : overlay.headMap(covered, true);
     merged.forEach((key, mutation) -> {
       if (mutation.getOp() == Op.Put) {
         found.put(key, KvPair.newBuilder().setKey(key).setValue(mutation.getValue()).build());
@@ -43,6 +49,7 @@ public final class ScanOverlay {
         found.remove(key);
       }
     });
-    return found.values().stream().limit(limit).toList();
+    var pairs = found.values().stream().limit(limit).toList();
+    return new ScanPage(pairs, pairs.size() < limit ? covered : pairs.get(limit - 1).getKey());
   }
 }

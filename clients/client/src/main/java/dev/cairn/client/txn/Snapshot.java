@@ -15,15 +15,15 @@ import dev.cairn.net.txn.TxnStatus;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import kvproto.kvrpcpb.BatchGetRequest;
 import kvproto.kvrpcpb.Context;
@@ -57,8 +57,9 @@ public final class Snapshot {
   /// Start ts of transactions committed within this snapshot whose locks may remain.
   private final Set<Long> committedLocks = new ConcurrentSkipListSet<>();
 
-  /// Outlasts a call, because a lazy scan makes one for each of its pages.
-  private final AtomicInteger scanPageMax = new AtomicInteger(SnapshotScan.PAGE_FIRST);
+  /// For each dead transaction, the Regions in which a read has met its locks. Only there do reads
+  /// bypass them, so that the first read of a further Region has its locks removed too.
+  private final Map<Long, Set<Long>> regionsOfDead = new ConcurrentSkipListMap<>();
 
   /// `gcSafeFor` is how long `timestamp` is known to stay above the GC safe point.
   Snapshot(
@@ -158,8 +159,7 @@ public final class Snapshot {
     regions.forEachRegion(
         keys,
         deadline,
-        (location, part) ->
-            getAll(location, part, found, budget.share(part.size(), keys.size()), deadline));
+        (location, part) -> getAll(location, part, keys.size(), found, budget, deadline));
     checkSafePoint(deadline);
     return found;
   }
@@ -167,6 +167,7 @@ public final class Snapshot {
   private Next getAll(
       RegionLocation location,
       List<ByteString> keys,
+      int allKeys,
       Map<ByteString, ByteString> found,
       ResponseBudget budget,
       CallDeadline deadline) {
@@ -177,7 +178,7 @@ public final class Snapshot {
             Rpc.BATCH_GET,
             context ->
                 BatchGetRequest.newBuilder()
-                    .setContext(budget.addTo(withKnownLocks(context)))
+                    .setContext(budget.addTo(withKnownLocks(context), keys.size(), allKeys))
                     .addAllKeys(keys)
                     .setVersion(timestamp)
                     .build(),
@@ -186,12 +187,11 @@ public final class Snapshot {
     if (response == null) {
       return Next.RETRY;
     }
+    if (isAbort(response.getError())) {
+      budget.onTooLarge();
+    }
     if (keys.size() > 1 && isAbort(response.getError())) {
-      int half = keys.size() / 2;
-      var first = getAll(location, keys.subList(0, half), found, budget, deadline);
-      return first == Next.DONE
-          ? getAll(location, keys.subList(half, keys.size()), found, budget, deadline)
-          : first;
+      return Next.SPLIT;
     }
     var errors = errors(response.hasError() ? response.getError() : null, response.getPairsList());
     if (!errors.isEmpty()) {
@@ -199,6 +199,7 @@ public final class Snapshot {
       return Next.RETRY;
     }
     budget.charge(response);
+    deadline.addProgress(response.getSerializedSize());
     response.getPairsList().forEach(pair -> found.put(pair.getKey(), pair.getValue()));
     return Next.DONE;
   }
@@ -210,11 +211,20 @@ public final class Snapshot {
 
   /// The first `limit` pairs of that range; with `reverse` the last ones, in descending order.
   public List<KvPair> scan(ByteString from, ByteString to, int limit, boolean reverse) {
+    var cursor = cursor(from, to, reverse);
+    return ScanPage.readAll(cursor, limit, count -> scanPage(cursor, count));
+  }
+
+  ScanCursor cursor(ByteString from, ByteString to, boolean reverse) {
+    return new ScanCursor(sender.codec(), from, to, reverse);
+  }
+
+  /// Reads up to `limit` pairs at a cursor, which it does not move.
+  public ScanPage scanPage(ScanCursor at, int limit) {
     var deadline = sender.deadlineIn(timeout);
-    var cursor = new ScanCursor(sender.codec(), from, to, reverse);
-    var pairs = new SnapshotScan(this, sender, mode, scanPageMax, deadline).read(cursor, limit);
+    var page = new SnapshotScan(this, sender, mode, deadline).read(at.copy(), limit);
     checkSafePoint(deadline);
-    return pairs;
+    return page;
   }
 
   /// Throws if the timestamp is below the GC safe point. Call it after reading, since GC may run
@@ -248,33 +258,53 @@ public final class Snapshot {
   Context.Builder withKnownLocks(Context.Builder context) {
     return resolvedLocks.isEmpty() && committedLocks.isEmpty()
         ? context
-        : context.addAllResolvedLocks(resolvedLocks).addAllCommittedLocks(committedLocks);
+        : context
+            .addAllResolvedLocks(bypassedIn(context.getRegionId(), resolvedLocks))
+            .addAllCommittedLocks(bypassedIn(context.getRegionId(), committedLocks));
+  }
+
+  private List<Long> bypassedIn(long region, Set<Long> startTimestamps) {
+    return startTimestamps.stream()
+        .filter(ts -> regionsOfDead.getOrDefault(ts, Set.of(region)).contains(region))
+        .toList();
   }
 
   /// Checks the youngest holder first: a validation fails on it, and it tends to finish last. Stops
   /// after a wait or a growing number of checks, since most other locks are gone by then.
   void resolveLocks(List<KeyError> errors, Backoff backoff, CallDeadline deadline) {
-    var locks = new TreeMap<Long, LockInfo>();
+    var locks = new ArrayList<LockInfo>();
     for (var error : errors) {
       if (!error.hasLocked()) {
         throw new RejectedException("cannot read: " + KeyErrorMapper.format(error), null);
       }
       long startTs = error.getLocked().getLockVersion();
-      if (!resolvedLocks.contains(startTs) && !committedLocks.contains(startTs)) {
-        locks.putIfAbsent(startTs, error.getLocked());
+      boolean isKnown = resolvedLocks.contains(startTs) || committedLocks.contains(startTs);
+      if (!isKnown || regionsOfDead.containsKey(startTs)) {
+        locks.add(error.getLocked());
       }
     }
+    var holders = new ArrayList<>(TxnLocks.byTransaction(locks));
+    holders.sort(Comparator.comparingLong(TxnLocks::startTs).reversed());
     int checks = CHECKS_FIRST + resolvedLocks.size() + committedLocks.size();
-    for (var lock : Iterables.limit(locks.descendingMap().values(), checks)) {
-      var status = resolver.resolve(lock, timestamp, deadline);
+    for (var txn : Iterables.limit(holders, checks)) {
+      var status = resolver.resolveForRead(txn, timestamp, deadline);
       if (status instanceof TxnStatus.Alive alive) {
-        beforeWait.accept(lock);
+        beforeWait.accept(txn.checked());
         sender.sleepBeforeRetry(untilExpiry(backoff.next(), alive.remainingTtl()), deadline);
         return;
       }
-      boolean isVisible =
-          status instanceof TxnStatus.Decided decided && decided.isVisibleAt(timestamp);
-      (isVisible ? committedLocks : resolvedLocks).add(lock.getLockVersion());
+      boolean isVisible = false;
+      if (status instanceof TxnStatus.Decided decided) {
+        isVisible = decided.isVisibleAt(timestamp);
+        if (regionsOfDead.containsKey(txn.startTs())
+            || txn.mayHaveMore(decided.commitTs(), timestamp)) {
+          var location = sender.locate(sender.codec().toStored(txn.checked().getKey()), deadline);
+          regionsOfDead
+              .computeIfAbsent(txn.startTs(), unused -> new ConcurrentSkipListSet<>())
+              .add(location.region().getId());
+        }
+      }
+      (isVisible ? committedLocks : resolvedLocks).add(txn.startTs());
     }
   }
 

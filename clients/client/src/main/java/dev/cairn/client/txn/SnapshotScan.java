@@ -3,39 +3,27 @@ package dev.cairn.client.txn;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.client.policy.ReadMode;
 import dev.cairn.client.routing.CallDeadline;
+import dev.cairn.client.routing.PageLimit;
 import dev.cairn.client.routing.ReadAhead;
 import dev.cairn.client.routing.ReadAhead.Page;
 import dev.cairn.client.routing.ReadAhead.Request;
 import dev.cairn.client.routing.RegionLocation;
-import dev.cairn.client.routing.ResponseBudget;
 import dev.cairn.client.routing.ScanCursor;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.KvPair;
 import kvproto.kvrpcpb.ScanRequest;
 import kvproto.kvrpcpb.ScanResponse;
 
-/// One call of [Snapshot#scan], in [ReadAhead] steps. Single use.
+/// One call of [Snapshot#scanPage], in [ReadAhead] steps. Single use.
 final class SnapshotScan {
-  /// The initial page size. It doubles after each response that is not yet large.
-  static final int PAGE_FIRST = 256;
-
-  private static final int PAGE_MAX = 8_192;
-  private static final int PAGE_BYTES = 2 << 20;
-
-  /// The factor by which the page shrinks when a store rejects it.
-  private static final int PAGE_DIVISOR = 8;
-
   private final Snapshot snapshot;
   private final RegionRequestSender sender;
   private final ReadMode mode;
-  private final AtomicInteger pageMax;
   private final CallDeadline deadline;
-  private final ResponseBudget budget = ResponseBudget.current();
 
   private record Served(RegionLocation location, ScanResponse response) {
     List<KeyError> errors() {
@@ -45,28 +33,26 @@ final class SnapshotScan {
   }
 
   SnapshotScan(
-      Snapshot snapshot,
-      RegionRequestSender sender,
-      ReadMode mode,
-      AtomicInteger pageMax,
-      CallDeadline deadline) {
+      Snapshot snapshot, RegionRequestSender sender, ReadMode mode, CallDeadline deadline) {
     this.snapshot = snapshot;
     this.sender = sender;
     this.mode = mode;
-    this.pageMax = pageMax;
     this.deadline = deadline;
   }
 
-  List<KvPair> read(ScanCursor cursor, int limit) {
+  ScanPage read(ScanCursor cursor, int limit) {
     var pairs = new ArrayList<KvPair>();
-    while (pairs.size() < limit && !cursor.isDone()) {
-      int wanted = Math.min(pageMax.get(), limit - pairs.size());
+    long bytes = 0;
+    while (pairs.size() < limit && bytes < PageLimit.TARGET_BYTES && !cursor.isDone()) {
       sender.lookUp(ReadAhead.keysToLookUp(cursor, sender.router()), deadline);
-      var requests = ReadAhead.plan(cursor, wanted, sender.router());
+      var requests = ReadAhead.plan(cursor, limit - pairs.size(), sender.router());
       var pages = requests.size() == 1 ? List.of(readPage(requests.get(0))) : readPages(requests);
-      pairs.addAll(new ReadAhead.Step(requests, pages).consume(cursor));
+      var added = new ReadAhead.Step(requests, pages).consume(cursor);
+      pairs.addAll(added);
+      bytes += ReadAhead.bytes(added);
     }
-    return pairs;
+    boolean isLast = pairs.size() < limit && cursor.isDone();
+    return new ScanPage(pairs, isLast ? null : pairs.get(pairs.size() - 1).getKey());
   }
 
   /// If the first request fails too, it is repeated alone, which resolves locks or throws.
@@ -87,49 +73,43 @@ final class SnapshotScan {
   /// Leaves locks alone, since they may lie beyond the pairs that the caller wants.
   private Optional<Page> tryReadPage(Request request) {
     try {
-      var served = send(request, request.limit(), sender.router().speculationOf(deadline));
-      return served.errors().isEmpty()
-          ? Optional.of(toPage(request.start(), request.limit(), served))
-          : Optional.empty();
+      var served = send(request, sender.router().speculationOf(deadline));
+      return served.errors().isEmpty() ? Optional.of(toPage(request, served)) : Optional.empty();
     } catch (CairnException failure) {
       return Optional.empty();
     }
   }
 
-  private Page readPage(Request request) {
+  private Page readPage(Request first) {
     var backoff = sender.backoff();
-    int limit = request.limit();
+    var request = first;
     while (true) {
-      var served = send(request, limit, deadline);
+      var served = send(request, deadline);
       var errors = served.errors();
       if (errors.isEmpty()) {
-        if (served.response.getSerializedSize() < PAGE_BYTES) {
-          pageMax.updateAndGet(size -> Math.min(PAGE_MAX, 2 * size));
-        }
-        return toPage(request.start(), limit, served);
+        return toPage(request, served);
       }
-      if (limit > 1 && Snapshot.isAbort(served.response.getError())) {
-        limit = Math.max(1, limit / PAGE_DIVISOR);
-        pageMax.set(limit);
+      var smaller = Snapshot.isAbort(served.response.getError()) ? request.shrink() : null;
+      if (smaller != null) {
+        request = smaller;
       } else {
         snapshot.resolveLocks(errors, backoff, deadline);
       }
     }
   }
 
-  private Page toPage(ScanCursor start, int limit, Served served) {
-    budget.charge(served.response);
-    return Page.of(start, served.location, served.response.getPairsList(), limit);
+  private static Page toPage(Request request, Served served) {
+    return Page.of(
+        request.start(), served.location, served.response.getPairsList(), request.limit());
   }
 
-  private Served send(Request planned, int limit, CallDeadline due) {
+  private Served send(Request planned, CallDeadline due) {
     var start = planned.start();
-    var share = budget.perResponse(planned.bytesMax());
     var request =
         ScanRequest.newBuilder()
             .setEndKey(start.endKey())
             .setReverse(start.isReverse())
-            .setLimit(limit)
+            .setLimit(planned.limit())
             .setVersion(snapshot.timestamp());
     var backoff = sender.backoff();
     while (true) {
@@ -142,7 +122,12 @@ final class SnapshotScan {
                   mode,
                   Rpc.SCAN,
                   context ->
-                      request.setContext(share.addTo(snapshot.withKnownLocks(context))).build(),
+                      request
+                          .setContext(
+                              snapshot
+                                  .withKnownLocks(context)
+                                  .setCairnResponseBytesMax(planned.bytesMax()))
+                          .build(),
                   due)
               .response();
       if (response != null) {

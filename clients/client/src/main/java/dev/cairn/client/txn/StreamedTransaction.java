@@ -10,7 +10,7 @@ import dev.cairn.client.routing.RegionLocation;
 import dev.cairn.client.routing.Router;
 import dev.cairn.client.routing.ScanCursor;
 import dev.cairn.client.txn.RegionGroups.Next;
-import dev.cairn.net.txn.LockInfos;
+import dev.cairn.net.txn.RequestSources;
 import dev.cairn.net.txn.TxnStatus;
 import io.opentelemetry.api.trace.TracerProvider;
 import java.time.Duration;
@@ -99,7 +99,7 @@ public final class StreamedTransaction implements AutoCloseable {
     new RegionGroups(sender)
         .forEachRegion(
             part.keySet(),
-            key -> Objects.requireNonNull(part.get(key)).getSerializedSize(),
+            key -> Objects.requireNonNull(part.get(key)).getSerializedSize() + primary.size(),
             deadline,
             (location, keys) ->
                 prewriteOrSplit(location, keys.stream().map(part::get).toList(), deadline));
@@ -138,7 +138,7 @@ public final class StreamedTransaction implements AutoCloseable {
             .setStartVersion(startTs)
             .setMinCommitTs(startTs + 1)
             .setLockTtl(heartbeater.lockTtlMillis())
-            .setTxnSize(mutations.size())
+            .setTxnSize(Long.MAX_VALUE)
             .addAllMutations(mutations);
     var response =
         sender
@@ -151,21 +151,20 @@ public final class StreamedTransaction implements AutoCloseable {
     if (response.getErrorsCount() == 0) {
       return Next.DONE;
     }
-    resolveOrThrow(response.getErrors(0), deadline);
+    resolveOrThrow(response.getErrorsList(), deadline);
     return Next.RETRY;
   }
 
   /// As in [Committer], only the younger of two transactions waits for the other.
-  private void resolveOrThrow(KeyError error, CallDeadline deadline) {
-    if (!error.hasLocked()) {
-      throw KeyErrorMapper.toException(error);
-    }
-    for (var lock : LockInfos.holders(error.getLocked())) {
-      // A dead transaction of this kind has too many locks to remove them one by one.
-      resolver.resolveInRegion(through(lock.getKey(), lock.getKey()), deadline);
-      if (resolver.resolve(lock, 0, deadline) instanceof TxnStatus.Alive
-          && lock.getLockVersion() > startTs) {
+  private void resolveOrThrow(List<KeyError> errors, CallDeadline deadline) {
+    for (var error : errors) {
+      if (!error.hasLocked()) {
         throw KeyErrorMapper.toException(error);
+      }
+    }
+    for (var txn : TxnLocks.byTransaction(errors.stream().map(KeyError::getLocked).toList())) {
+      if (resolver.resolve(txn, deadline) instanceof TxnStatus.Alive && txn.startTs() > startTs) {
+        throw KeyErrorMapper.toException(KeyError.newBuilder().setLocked(txn.checked()).build());
       }
     }
   }
@@ -236,7 +235,11 @@ public final class StreamedTransaction implements AutoCloseable {
       var location = sender.locate(range, deadline);
       if (sender
           .sendOnce(
-              location, Rpc.RESOLVE_LOCK, context -> request.setContext(context).build(), deadline)
+              location,
+              Rpc.RESOLVE_LOCK,
+              context ->
+                  request.setContext(context.setRequestSource(RequestSources.VERIFIED)).build(),
+              deadline)
           .isServed()) {
         range.skipRegion(location);
         deadline = sender.deadlineIn(config.timeout());

@@ -8,13 +8,16 @@ import dev.cairn.base.error.Invariant;
 import dev.cairn.client.error.ConflictException;
 import dev.cairn.client.error.UndeterminedException;
 import dev.cairn.client.routing.CallDeadline;
+import dev.cairn.client.routing.CallLimiter;
+import dev.cairn.client.routing.ScanCursor;
 import dev.cairn.net.channel.Backoff;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -58,6 +61,7 @@ public final class Transaction {
   private @Nullable EarlyLocks earlyLocks;
   private boolean hasExplicitLocks;
   private boolean ended;
+  private @Nullable ByteString largeValueKey;
 
   /// Whether it got its start ts without a key, and so has not waited at any store.
   private boolean needsAdmission;
@@ -235,24 +239,24 @@ public final class Transaction {
 
   /// The first `limit` pairs of that range; with `reverse` the last ones, in descending order.
   public List<KvPair> scan(ByteString from, ByteString to, int limit, boolean reverse) {
-    var snapshot = snapshot(from);
-    var fetched = new ArrayList<KvPair>();
-    var pairs =
-        ScanOverlay.merge(
-            writeBuffer,
-            from,
-            to,
-            reverse,
-            limit,
-            count -> {
-              fetched.addAll(snapshot.scan(from, to, count, reverse));
-              return fetched;
-            });
-    if (reads != null && limit > 0) {
-      var lastKey = pairs.size() < limit ? null : pairs.get(limit - 1).getKey();
-      reads.addScan(from, to, reverse, lastKey, fetched);
+    var cursor = new ScanCursor(sender.codec(), from, to, reverse);
+    return ScanPage.readAll(cursor, limit, count -> scanPage(writeBuffer, cursor, count));
+  }
+
+  /// Not a public API. Like [Snapshot#scanPage], with `changes` in place of its buffered writes.
+  public ScanPage scanPage(NavigableMap<ByteString, Mutation> changes, ScanCursor at, int limit) {
+    var overlay = new ScanOverlay(changes, at, limit);
+    var fetched = snapshot(at.low()).scanPage(at, overlay.fetchLimit());
+    var page = overlay.merge(fetched);
+    if (reads != null) {
+      reads.addScan(at.low(), at.high(), at.isReverse(), page.resumeAfter(), fetched.pairs());
     }
-    return pairs;
+    return page;
+  }
+
+  /// Not a public API. A view of its buffered writes in a range.
+  public NavigableMap<ByteString, Mutation> writesWithin(ByteString from, ByteString to) {
+    return Collections.unmodifiableNavigableMap(ScanOverlay.within(writeBuffer, from, to));
   }
 
   /// Buffers a write, which other transactions see only after the commit.
@@ -267,7 +271,12 @@ public final class Transaction {
 
   private void write(Mutation mutation) {
     checkOpen();
-    writeBuffer.put(mutation.getKey(), mutation);
+    if (writeBuffer.put(mutation.getKey(), mutation) == null) {
+      sender.addProgress(mutation.getSerializedSize());
+    }
+    if (mutation.getValue().size() >= CallLimiter.LARGE_VALUE_BYTES) {
+      largeValueKey = mutation.getKey();
+    }
     if (earlyLocks != null) {
       earlyLocks.markNeeded(mutation.getKey());
       if (hasExplicitLocks && earlyLocks.areAllNeeded()) {
@@ -352,19 +361,24 @@ public final class Transaction {
     checkOpen();
     boolean startedAtCommit = state == null;
     var deadline = sender.deadlineIn(config.timeout());
+    deadline.beginCommit();
+    // The progress of an attempt must not extend the time for further ones.
+    var attemptsEnd = sender.deadlineIn(deadline.remaining());
     var backoff = sender.backoff();
     var attempts =
-        escalation != null ? escalation : new LockEscalation(hotKeys, Transaction.class, deadline);
-    var attempt = tryCommit(startedAtCommit, attempts, deadline);
+        escalation != null
+            ? escalation
+            : new LockEscalation(hotKeys, Transaction.class, attemptsEnd);
+    var attempt = tryCommitInTurn(startedAtCommit, attempts, deadline);
     while (startedAtCommit
         && attempt.hasWriteConflict()
         && !attempts.hasTimedOut()
-        && backOff(backoff, deadline)) {
+        && backOff(backoff, attemptsEnd)) {
       // It has read nothing, so it can restart with a new start ts.
       state = null;
       earlyLocks = null;
       ended = false;
-      attempt = tryCommit(true, attempts, deadline);
+      attempt = tryCommitInTurn(true, attempts, deadline);
     }
     return attempt;
   }
@@ -383,6 +397,37 @@ public final class Transaction {
   /// @param failure null if it committed
   private record CommitAttempt(
       CommitOutcome outcome, boolean hasWriteConflict, @Nullable CairnException failure) {}
+
+  private CommitAttempt failBeforePrewrite(CairnException error) {
+    rollback();
+    return new CommitAttempt(
+        new CommitOutcome.RolledBack(String.valueOf(error.getMessage())),
+        error instanceof ConflictException,
+        error);
+  }
+
+  /// Commits of large values take turns, or all would time out together.
+  private CommitAttempt tryCommitInTurn(
+      boolean startedAtCommit, LockEscalation attempts, CallDeadline deadline) {
+    if (largeValueKey == null) {
+      return tryCommit(startedAtCommit, attempts, deadline);
+    }
+    boolean hasLocks = earlyLocks != null || (state != null && !state.locks().held().isEmpty());
+    AdmissionQueue.Permit turn;
+    try {
+      turn = sender.admitLargeCommit(largeValueKey, hasLocks, deadline);
+    } catch (CairnException refusal) {
+      return failBeforePrewrite(refusal);
+    }
+    var result = AdmissionQueue.Result.OTHER;
+    try {
+      var attempt = tryCommit(startedAtCommit, attempts, deadline);
+      result = attempt.failure() == null ? AdmissionQueue.Result.SERVED : result;
+      return attempt;
+    } finally {
+      turn.release(result);
+    }
+  }
 
   private CommitAttempt tryCommit(
       boolean startedAtCommit, LockEscalation attempts, CallDeadline deadline) {
@@ -416,11 +461,7 @@ public final class Transaction {
         committer = committer(started, startedAtCommit);
       }
     } catch (CairnException error) {
-      rollback();
-      return new CommitAttempt(
-          new CommitOutcome.RolledBack(String.valueOf(error.getMessage())),
-          error instanceof ConflictException,
-          error);
+      return failBeforePrewrite(error);
     }
     ended = true;
     var started = ensureStarted(null, deadline);
@@ -539,6 +580,6 @@ public final class Transaction {
 
   private void releaseLocks(StartedState started) {
     started.heartbeater().stop();
-    started.locks().release(sender.deadlineIn(config.timeout()));
+    started.locks().release(config.timeout());
   }
 }

@@ -1,14 +1,13 @@
 package dev.cairn.client.txn;
 
-import com.google.protobuf.ByteString;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.Router;
 import dev.cairn.net.txn.TxnStatus;
 import io.opentelemetry.api.trace.TracerProvider;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.stream.LongStream;
 import kvproto.kvrpcpb.LockInfo;
 
 /// Not a public API. Ends another client's transaction, as if its locks had expired. Locks can
@@ -30,20 +29,15 @@ public final class TxnAborter {
   /// A pessimistic transaction can change its primary key. So each lock follows the decision at its
   /// own primary key, and a commit at any of them counts.
   public OptionalLong abort(List<LockInfo> locks) {
-    var byPrimary = new HashMap<ByteString, TxnStatus>();
-    for (var lock : locks) {
+    var outcomes = LongStream.builder();
+    for (var txn : TxnLocks.byTransaction(locks)) {
       var deadline = sender.deadlineIn(timeout);
-      var status =
-          byPrimary.computeIfAbsent(lock.getPrimaryLock(), key -> resolver.expire(lock, deadline));
-      if (status instanceof TxnStatus.Decided decided) {
-        resolver.removeLock(lock, decided.commitTs(), deadline);
+      if (resolver.expire(txn, deadline) instanceof TxnStatus.Decided decided) {
+        outcomes.add(decided.commitTs());
       } else {
-        var unused = resolver.resolve(lock, 0, deadline);
+        var unused = resolver.resolve(txn, deadline);
       }
     }
-    return byPrimary.values().stream()
-        .filter(TxnStatus.Decided.class::isInstance)
-        .mapToLong(status -> ((TxnStatus.Decided) status).commitTs())
-        .max();
+    return outcomes.build().max();
   }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// Applies the [CallLimiter] to blocking requests. Thread-safe.
 ///
 /// A transaction waits once, before it gets its start ts. Its requests then count towards the limit
-/// but never wait, so it is not refused halfway.
+/// but never wait, so it is not refused halfway. Only a commit of large values waits again.
 record TxnAdmission(TxnCluster cluster, CallLimiter limiter, Mode mode) {
   /// What has to wait.
   enum Mode {
@@ -53,12 +53,26 @@ record TxnAdmission(TxnCluster cluster, CallLimiter limiter, Mode mode) {
     }
   }
 
-  /// Counts a request. The first of a snapshot's call may wait, or throw `UnavailableException`.
+  /// Waits for the turn of a commit with a large value, or throws `UnavailableException`. Those
+  /// that hold locks have a queue of their own, because the others may be waiting for these locks.
+  Permit beginLargeCommit(RegionLocation location, boolean hasLocks, CallDeadline deadline) {
+    var destination =
+        Destination.of(hasLocks ? Kind.LARGE_LOCKED_COMMIT : Kind.LARGE_COMMIT, location);
+    limiter.beforeWrite(destination, CallLimiter.LARGE_VALUE_BYTES);
+    return mode == Mode.RENEWALS
+        ? limiter.force(destination)
+        : await("the commit", destination, deadline);
+  }
+
+  /// Counts a request. The first of a snapshot's call may wait, or throw `UnavailableException`;
+  /// for large values, each may.
   Permit beginRequest(Target target, Rpc<?, ?> rpc, CallDeadline deadline) {
+    var destination = destination(target, rpc);
     var permit =
-        mode == Mode.SNAPSHOT_READS && !deadline.isAdmitted()
-            ? await("the read", destination(target, rpc), deadline)
-            : limiter.force(destination(target, rpc));
+        mode == Mode.SNAPSHOT_READS
+                && (!deadline.isAdmitted() || limiter.hasLargeValues(destination))
+            ? await("the read", destination, deadline)
+            : limiter.force(destination);
     if (mayWaitForLock(rpc)) {
       permit.keepBriefly();
     }
@@ -71,6 +85,9 @@ record TxnAdmission(TxnCluster cluster, CallLimiter limiter, Mode mode) {
         reply instanceof Reply.Lost<R> ? CallLimiter.resultOfNoResponse(deadline) : Result.OTHER;
     if (reply instanceof Reply.Answered<R> answered) {
       result = CallLimiter.resultOf(rpc.regionError(answered.answer()));
+      if (result == Result.SERVED) {
+        limiter.onServed(destination(target, rpc), answered.answer());
+      }
     }
     if (result == Result.OVERLOADED || result == Result.OTHER) {
       var unused = deadline.exchangeFailedDestination(destination(target, rpc));
@@ -116,7 +133,7 @@ record TxnAdmission(TxnCluster cluster, CallLimiter limiter, Mode mode) {
     var turn = new CompletableFuture<Optional<Permit>>();
     limiter.enqueue(
         destination,
-        Precedence.NEW,
+        deadline.isAdmitted() ? Precedence.BEGUN : Precedence.NEW,
         deadline,
         permit -> turn.complete(Optional.ofNullable(permit)));
     try {

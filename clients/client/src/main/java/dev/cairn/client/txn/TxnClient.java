@@ -71,11 +71,21 @@ public final class TxnClient {
   }
 
   private TxnClient(RegionRequestSender sender, TxnConfig config) {
+    this(sender, config, new LockResolver(sender), new HotKeys(sender.router().clock()));
+  }
+
+  private TxnClient(
+      RegionRequestSender sender, TxnConfig config, LockResolver resolver, HotKeys hotKeys) {
     this.config = config;
     this.sender = sender;
     this.snapshotSender = sender.in(TxnAdmission.Mode.SNAPSHOT_READS);
-    this.resolver = new LockResolver(sender);
-    this.hotKeys = new HotKeys(sender.router().clock());
+    this.resolver = resolver;
+    this.hotKeys = hotKeys;
+  }
+
+  /// Not a public API. A copy whose calls are steps of one call, and end by its deadline.
+  public TxnClient within(CallDeadline call) {
+    return new TxnClient(sender.within(call), config, resolver, hotKeys);
   }
 
   /// Not a public API. A copy whose requests say that they renew a lease, for which stores reserve
@@ -129,10 +139,12 @@ public final class TxnClient {
   }
 
   /// Not a public API. Resolves the locks of finished or expired transactions in the first Region
-  /// of a range, with one attempt.
+  /// of a range.
   public void resolveLocks(ByteString from, ByteString to) {
-    resolver.resolveInRegion(
-        new ScanCursor(sender.codec(), from, to, false), sender.deadlineIn(config.timeout()));
+    var deadline = sender.deadlineIn(config.timeout());
+    var range = new ScanCursor(sender.codec(), from, to, false);
+    var high = range.highWithin(sender.locate(range, deadline));
+    resolver.resolveInRange(new ScanCursor(sender.codec(), from, high, false), deadline);
   }
 
   /// Deletes all keys from `from` (inclusive) to `to` (exclusive) with their versions and locks,

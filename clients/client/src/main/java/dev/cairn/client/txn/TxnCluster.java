@@ -13,6 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import kvproto.metapb.Peer;
 import kvproto.metapb.Region;
@@ -130,6 +131,17 @@ public interface TxnCluster {
 
   /// Runs a task in the background. It is safe to drop the task.
   void later(Runnable task);
+
+  /// Not a public API. Runs work on this thread, and keeps the connections open until it has ended.
+  /// The work must have a deadline.
+  default <T> T delayingClose(Supplier<T> work) {
+    return work.get();
+  }
+
+  /// Not a public API. Whether the client is being closed, so that long work should end.
+  default boolean isClosing() {
+    return false;
+  }
 
   /// Runs a task in the background after a delay. Renewals use it, so it should not depend on
   /// threads that the application can occupy.

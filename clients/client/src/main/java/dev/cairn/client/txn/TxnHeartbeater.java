@@ -11,12 +11,18 @@ final class TxnHeartbeater {
   /// Heartbeats stop at this age, so that a leaked transaction cannot block others forever.
   private static final Duration AGE_MAX = Duration.ofHours(1);
 
+  /// The heartbeats of a transaction with this many keys can wait for seconds behind its prewrites.
+  private static final int LONG_TTL_KEYS = 32_768;
+
+  private static final int LONG_TTL_FACTOR = 3;
+
   private final RegionRequestSender sender;
   private final Duration lockTtl;
   private final long startTs;
   private final long startNanos;
   private volatile long renewedNanos;
   private volatile boolean ended;
+  private volatile int ttlFactor = 1;
   private boolean isRunning;
 
   TxnHeartbeater(RegionRequestSender sender, Duration lockTtl, long startTs) {
@@ -30,7 +36,18 @@ final class TxnHeartbeater {
   /// The TTL for a lock written now. TTLs count from the transaction's start.
   long lockTtlMillis() {
     renewedNanos = sender.nanos();
-    return Duration.ofNanos(renewedNanos - startNanos).plus(lockTtl).toMillis();
+    return Duration.ofNanos(renewedNanos - startNanos).plus(currentTtl()).toMillis();
+  }
+
+  private Duration currentTtl() {
+    return lockTtl.multipliedBy(ttlFactor);
+  }
+
+  /// Call it before locking or prewriting so many keys at once.
+  void expectKeys(int keys) {
+    if (keys >= LONG_TTL_KEYS) {
+      ttlFactor = LONG_TTL_FACTOR;
+    }
   }
 
   /// The time between heartbeats.
@@ -47,7 +64,7 @@ final class TxnHeartbeater {
     sender.repeatInBackground(
         interval(),
         () -> !ended && sender.nanos() - startNanos < AGE_MAX.toNanos(),
-        () -> heartbeat(primary, sender.deadlineIn(lockTtl)));
+        () -> heartbeat(primary, sender.deadlineIn(currentTtl())));
   }
 
   /// Sends one heartbeat if a third of the TTL has passed since the last.

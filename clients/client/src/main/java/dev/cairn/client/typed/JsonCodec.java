@@ -17,7 +17,13 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
+import java.time.MonthDay;
 import java.time.OffsetDateTime;
+import java.time.OffsetTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.YearMonth;
+import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.Base64;
 import java.util.Collection;
@@ -95,6 +101,13 @@ final class JsonCodec<T> implements Codec<T> {
             OffsetDateTime.class, asText(OffsetDateTime::parse, OffsetDateTime::toString))
         .registerTypeAdapter(
             ZonedDateTime.class, asText(ZonedDateTime::parse, ZonedDateTime::toString))
+        .registerTypeAdapter(OffsetTime.class, asText(OffsetTime::parse, OffsetTime::toString))
+        .registerTypeAdapter(Period.class, asText(Period::parse, Period::toString))
+        .registerTypeAdapter(Year.class, asText(Year::parse, Year::toString))
+        .registerTypeAdapter(YearMonth.class, asText(YearMonth::parse, YearMonth::toString))
+        .registerTypeAdapter(MonthDay.class, asText(MonthDay::parse, MonthDay::toString))
+        .registerTypeHierarchyAdapter(ZoneId.class, asText(ZoneId::of, ZoneId::getId))
+        .registerTypeAdapterFactory(new JsonOptionals())
         .registerTypeAdapterFactory(new StrictTypes())
         .create();
   }

@@ -55,6 +55,20 @@ final class CommitSorterTest {
   }
 
   @Test
+  void outcomesThatWaitForTheirPrewritesAreLimitedByTheBuffer() {
+    try (var files = new CountedFiles(Long.MAX_VALUE)) {
+      var sorter = new CommitSorter(BUFFER_BYTES, files);
+      var kept =
+          ROWS.stream()
+              .map(row -> row.toBuilder().setStartTs(row.getCommitTs() - 1).build())
+              .filter(sorter::reserveEarly)
+              .toList();
+      assertThat(kept).hasSize(5).allMatch(row -> row.getCommitTs() <= sorter.horizon());
+      assertThat(sorter.horizon()).isLessThan(ROWS.get(5).getCommitTs());
+    }
+  }
+
+  @Test
   void aBacklogOfHundredsOfBuffersIsSortedInOnePassWithFewFiles() {
     try (var files = new CountedFiles(Long.MAX_VALUE)) {
       var sorter = new CommitSorter(BUFFER_BYTES, files);

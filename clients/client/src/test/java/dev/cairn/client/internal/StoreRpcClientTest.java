@@ -22,7 +22,8 @@ final class StoreRpcClientTest {
     try (var silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
         var channels =
             new ChannelPool(eventLoops, SystemEnv.create().loops(), ChannelPool.Config.DEFAULT);
-        var calls = new StoreRpcClient(channels)) {
+        var timers = new ClientTimers(eventLoops)) {
+      var calls = new StoreRpcClient(channels, timers);
       var response =
           calls.call(
               "127.0.0.1:" + silent.getLocalPort(),

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.cairn.client.Range;
 import dev.cairn.client.Transactions;
 import dev.cairn.client.error.ConflictException;
+import dev.cairn.client.error.InterruptedCallException;
 import dev.cairn.client.saga.MemoryCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,6 +68,17 @@ final class LocksTest {
   }
 
   @Test
+  void aNewPdLeaderDoesNotEndALeaseEarly() {
+    assertThat(ann.manual("job").tryAcquire()).isPresent();
+    cluster.freeze(LEASE.minusSeconds(2));
+    cluster.changePdLeader(Duration.ofSeconds(3));
+    assertThat(bob.tryAcquire("job")).isEmpty();
+
+    cluster.freeze(Duration.ofSeconds(3));
+    assertThat(bob.tryAcquire("job")).isPresent();
+  }
+
+  @Test
   void aBackgroundRenewalKeepsALongerLease() {
     long token = ann.tryAcquire("job").orElseThrow().fencingToken();
     assertThat(ann.withLease(LEASE.multipliedBy(10)).manual("job").renew(token)).isTrue();
@@ -112,6 +124,39 @@ final class LocksTest {
     cluster.loseCommits(1, loss);
     ann.tryAcquire("job").orElseThrow().execute(t -> t.put("result", "ann"));
     assertThat(bob.tryAcquire("job")).isEmpty();
+  }
+
+  @Test
+  void anInterruptedThreadReleasesItsLocksAndStaysInterrupted() {
+    var lease = ann.tryAcquire("job").orElseThrow();
+    long token = ann.manual("manual").tryAcquire().orElseThrow();
+    var election = ann.elect("leader", _ -> {});
+    cluster.pause(LEASE);
+    var _ = ann.manual("manual").renew(token);
+
+    Thread.currentThread().interrupt();
+    try {
+      lease.close();
+      election.close();
+      ann.manual("manual").release(token);
+    } finally {
+      assertThat(Thread.interrupted()).isTrue();
+    }
+    assertThat(txn.snapshot().scan(Range.prefix("cairn/"))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void anInterruptedAcquisitionLeavesTheLockFree(MemoryCluster.Loss loss) {
+    cluster.loseCommits(1, loss);
+    cluster.interruptsAtLoss = true;
+    try {
+      assertThatThrownBy(() -> ann.withLease(Duration.ofDays(1)).tryAcquire("job"))
+          .isInstanceOf(InterruptedCallException.class);
+    } finally {
+      assertThat(Thread.interrupted()).isTrue();
+    }
+    assertThat(bob.tryAcquire("job")).isPresent();
   }
 
   @Test

@@ -2,10 +2,13 @@ package dev.cairn.client.routing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.BytesValue;
 import dev.cairn.base.testing.ManualLoop;
 import dev.cairn.client.routing.CallLimiter.Destination;
 import dev.cairn.client.routing.CallLimiter.Kind;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -32,6 +35,24 @@ final class CallLimiterTest {
         .isEqualTo(CallLimiter.POLICY.limitInitial());
     assertThat(limitAfterRefusals(2, /* isQuota= */ false))
         .isLessThan(CallLimiter.POLICY.limitInitial() / 2);
+  }
+
+  @Test
+  void callsTakeTurnsOnlyWhileTheirValuesAreLarge() {
+    var reads = new Destination(Kind.READ, 1, 1);
+    var writes = new Destination(Kind.WRITE, 1, 1);
+    limiter.onServed(reads, BytesValue.of(ByteString.copyFrom(new byte[1 << 20])));
+    limiter.beforeWrite(writes, 1 << 20);
+    assertThat(List.of(reads, writes, new Destination(Kind.READ, 2, 1)))
+        .map(this::admitAll)
+        .containsExactly(8L, 8L, 256L);
+
+    IntStream.range(0, 16).forEach(_ -> limiter.onServed(reads, BytesValue.getDefaultInstance()));
+    assertThat(admitAll(reads)).isEqualTo(256);
+  }
+
+  private long admitAll(Destination to) {
+    return Stream.generate(() -> limiter.tryAcquire(to)).takeWhile(Objects::nonNull).count();
   }
 
   private int limitAfterRefusals(long store, boolean isQuota) {

@@ -70,6 +70,19 @@ final class CoordinatorTest {
         });
   }
 
+  @Test
+  void aSecondTransactionInAStepFailsTheStepInsteadOfBeingSkipped() {
+    behaviours.put(
+        "a",
+        step -> {
+          step.transact(t -> t.put("first", "1"));
+          step.transact(t -> t.put("second", "2"));
+        });
+    var status = run(saga);
+    assertThat(status.state()).isEqualTo(RunState.COMPENSATED);
+    assertThat(status.toString()).contains("calls transact twice");
+  }
+
   private void alwaysThrow(String name, Exception failure) {
     behaviours.put(
         name,
@@ -159,6 +172,16 @@ final class CoordinatorTest {
   }
 
   @Test
+  void aNewPdLeaderDoesNotEndALeaseEarly() {
+    crashIn("b", saga, "id");
+    cluster.freeze(LEASE.minusSeconds(2));
+    cluster.changePdLeader(Duration.ofSeconds(3));
+    assertThat(other.run(saga, "id", "in").state()).isEqualTo(RunState.RUNNING);
+    cluster.freeze(Duration.ofSeconds(3));
+    assertThat(other.run(saga, "id", "in").state()).isEqualTo(RunState.COMPLETED);
+  }
+
+  @Test
   void aLongStepKeepsItsLease() {
     var taken = new ArrayList<RunStatus>();
     once(
@@ -176,7 +199,8 @@ final class CoordinatorTest {
     once(
         "b",
         _ -> {
-          cluster.freeze(LEASE);
+          // Just after an expiry the takeover waits, which here would let the owner renew.
+          cluster.freeze(LEASE.multipliedBy(2));
           other.recover();
           throw new StepFailedException("would compensate a completed run");
         });

@@ -59,6 +59,10 @@ public final class MemoryCluster implements TxnCluster {
   final ManualClock clock = new ManualClock(0, 1_000_000);
   private final ManualLoop background = new ManualLoop(clock);
   private long counter;
+  private long firstMillis;
+
+  /// Whether the caller is interrupted while it waits for the next lost response.
+  public boolean interruptsAtLoss;
 
   /// The keys that gets and scans have returned.
   final List<String> keysRead = new ArrayList<>();
@@ -93,9 +97,14 @@ public final class MemoryCluster implements TxnCluster {
     clock.advance(time);
   }
 
+  /// Moves the timestamps ahead of the clock, as a new PD leader does.
+  public void changePdLeader(Duration lead) {
+    firstMillis = clock.wallMillis() + lead.toMillis();
+  }
+
   @Override
   public OptionalLong timestamp() {
-    return OptionalLong.of((clock.wallMillis() << 18) + ++counter);
+    return OptionalLong.of((Math.max(firstMillis, clock.wallMillis()) << 18) + ++counter);
   }
 
   @Override
@@ -113,6 +122,10 @@ public final class MemoryCluster implements TxnCluster {
   @SuppressWarnings("unchecked") // each request gets its own response type
   public <Q, R> Reply<R> send(Peer to, Rpc<Q, R> rpc, Q request, Duration timeout) {
     if (isLost((Message) request)) {
+      if (interruptsAtLoss) {
+        interruptsAtLoss = false;
+        Thread.currentThread().interrupt();
+      }
       freeze(timeout);
       return new Reply.Lost<>();
     }

@@ -163,8 +163,8 @@ final class CommitterTest {
     prewritesGet(List.of());
     assertThat(transaction.commit()).isInstanceOf(CommitOutcome.Committed.class);
     var prewrites = cluster.requests(PrewriteRequest.class);
-    assertThat(prewrites).map(PrewriteRequest::getMutationsCount).containsExactly(2, 2, 1);
-    assertThat(prewrites).map(PrewriteRequest::getSecondariesCount).containsExactly(4, 0, 0);
+    assertThat(prewrites).map(PrewriteRequest::getMutationsCount).containsExactly(1, 2, 2);
+    assertThat(prewrites).noneMatch(PrewriteRequest::getUseAsyncCommit);
     assertThat(prewrites).noneMatch(PrewriteRequest::getTryOnePc);
   }
 

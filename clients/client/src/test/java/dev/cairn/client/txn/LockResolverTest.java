@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.txn.TxnCluster.Reply;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import kvproto.kvrpcpb.CheckSecondaryLocksRequest;
 import kvproto.kvrpcpb.CheckSecondaryLocksResponse;
@@ -16,8 +17,10 @@ import kvproto.kvrpcpb.GetRequest;
 import kvproto.kvrpcpb.GetResponse;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.LockInfo;
+import kvproto.kvrpcpb.Op;
 import kvproto.kvrpcpb.PessimisticLockRequest;
 import kvproto.kvrpcpb.PessimisticLockResponse;
+import kvproto.kvrpcpb.PessimisticRollbackRequest;
 import kvproto.kvrpcpb.ResolveLockRequest;
 import kvproto.kvrpcpb.ResolveLockResponse;
 import kvproto.kvrpcpb.TxnNotFound;
@@ -79,6 +82,70 @@ final class LockResolverTest {
     assertThatThrownBy(() -> client.begin().lockOrThrow(List.of(KEY)))
         .isInstanceOf(RejectedException.class)
         .hasMessageContaining("not allowed");
+  }
+
+  @Test
+  void aTimeoutNamesTheLockAndNotTheLastCallToPd() {
+    cluster.pdLatency = Duration.ofMillis(900);
+    answerStatusWith(CheckTxnStatusResponse.newBuilder().setLockTtl(1).setLockInfo(EXPIRED));
+    assertThatThrownBy(() -> client.begin().get(KEY))
+        .hasMessageContaining("is locked by a running transaction");
+  }
+
+  /// A writer meets the locks in turn. Each stays until a request names its key.
+  private void lockAfter(LockInfo... locks) {
+    var remaining = new ArrayDeque<>(List.of(locks));
+    cluster.dropsDelayedTasks = true;
+    cluster.respondWith(request -> {
+      if (request instanceof PessimisticRollbackRequest release && release.getKeysCount() > 0) {
+        remaining.remove();
+      }
+      return switch (request) {
+        case PessimisticLockRequest _ when !remaining.isEmpty() ->
+            new Reply.Answered<>(
+                PessimisticLockResponse.newBuilder()
+                    .addErrors(KeyError.newBuilder().setLocked(remaining.element()))
+                    .build());
+        case CheckTxnStatusRequest _ ->
+            new Reply.Answered<>(CheckTxnStatusResponse.getDefaultInstance());
+        default -> ScriptedCluster.success(request);
+      };
+    });
+    client.begin().lockOrThrow(List.of(KEY));
+  }
+
+  private static LockInfo pessimistic(long forUpdateTs) {
+    return EXPIRED.toBuilder()
+        .setLockType(Op.PessimisticLock)
+        .setLockForUpdateTs(forUpdateTs)
+        .build();
+  }
+
+  @Test
+  void aLockThatARegionRequestHasLeftIsRemovedByKey() {
+    lockAfter(pessimistic(6));
+    assertThat(cluster.requests(PessimisticRollbackRequest.class))
+        .map(PessimisticRollbackRequest::getKeysCount)
+        .containsExactly(0, 1);
+  }
+
+  @Test
+  void locksOfSeveralRequestsReleaseThoseWithTheirPrimaryKeyUpToTheCheck() {
+    lockAfter(pessimistic(6), pessimistic(7));
+    long laterTs = cluster.timestamp().orElseThrow();
+    assertThat(cluster.requests(PessimisticRollbackRequest.class))
+        .allMatch(request -> request.getCairnPrimary().equals(EXPIRED.getPrimaryLock()))
+        .filteredOn(request -> request.getKeysCount() == 0)
+        .map(PessimisticRollbackRequest::getForUpdateTs)
+        .satisfiesExactly(
+            first -> assertThat(first).isEqualTo(6),
+            second -> assertThat(second).isStrictlyBetween(7L, laterTs));
+  }
+
+  @Test
+  void theCheckOfAPessimisticLockDecidesNoLockWithAnotherPrimaryKey() {
+    lockAfter(pessimistic(6), pessimistic(6).toBuilder().setPrimaryLock(KEY.concat(KEY)).build());
+    assertThat(cluster.requests(CheckTxnStatusRequest.class)).hasSize(2);
   }
 
   @ParameterizedTest

@@ -8,6 +8,7 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.testing.ManualClock;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.error.InterruptedCallException;
+import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.routing.KeyCodec;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,6 +50,12 @@ final class ScriptedCluster implements TxnCluster {
 
   /// PD's GC safe point.
   long safePoint;
+
+  /// Whether the client is being closed.
+  boolean isClosing;
+
+  /// How long PD takes for a timestamp.
+  Duration pdLatency = Duration.ZERO;
 
   /// Whether `open` is interrupted before its timestamp arrives.
   boolean isInterrupted;
@@ -127,6 +134,16 @@ final class ScriptedCluster implements TxnCluster {
   }
 
   @Override
+  public OptionalLong timestamp(Duration timeout) {
+    if (timeout.compareTo(pdLatency) < 0) {
+      pause(timeout);
+      throw new UnavailableException("PD did not respond in time", null);
+    }
+    pause(pdLatency);
+    return timestamp();
+  }
+
+  @Override
   public OptionalLong safePoint() {
     return OptionalLong.of(safePoint);
   }
@@ -169,6 +186,11 @@ final class ScriptedCluster implements TxnCluster {
       pause(timeout);
     }
     return reply;
+  }
+
+  @Override
+  public boolean isClosing() {
+    return isClosing;
   }
 
   @Override

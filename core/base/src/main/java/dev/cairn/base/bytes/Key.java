@@ -73,6 +73,6 @@ public final class Key implements Comparable<Key> {
   /// Escapes non-printable bytes as `\xHH`, for logs.
   @Override
   public String toString() {
-    return Printable.of(bytes);
+    return Redaction.isOn() ? Redaction.HIDDEN : Printable.of(bytes);
   }
 }

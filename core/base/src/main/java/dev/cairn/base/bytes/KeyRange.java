@@ -29,8 +29,24 @@ public record KeyRange(Key start, Key end) {
     return contains(later) && other.contains(later);
   }
 
+  /// The keys that are in both ranges, which must overlap.
+  public KeyRange intersection(KeyRange other) {
+    boolean endsFirst = other.end.isEmpty() || (!end.isEmpty() && end.compareTo(other.end) < 0);
+    return new KeyRange(
+        start.compareTo(other.start) > 0 ? start : other.start, endsFirst ? end : other.end);
+  }
+
+  /// The smallest range that contains both.
+  public KeyRange span(KeyRange other) {
+    boolean endsLater = end.isEmpty() || (!other.end.isEmpty() && end.compareTo(other.end) > 0);
+    return new KeyRange(
+        start.compareTo(other.start) < 0 ? start : other.start, endsLater ? end : other.end);
+  }
+
   @Override
   public String toString() {
-    return "[" + start + ", " + (end.isEmpty() ? "∞" : end.toString()) + ")";
+    return Redaction.isOn()
+        ? Redaction.HIDDEN
+        : "[" + start + ", " + (end.isEmpty() ? "∞" : end.toString()) + ")";
   }
 }

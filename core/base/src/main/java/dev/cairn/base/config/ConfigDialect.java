@@ -45,6 +45,15 @@ public final class ConfigDialect<T extends Record> {
   /// Like [ConfigBinder#bind], and adds the keys that have no effect to `withoutEffect`. Within a
   /// source, a key takes precedence over its other names.
   public T bind(T defaults, Collection<String> withoutEffect, ConfigSource... sources) {
+    var config = bindAll(defaults, withoutEffect, sources);
+    var implied = KeyRules.impliedDefaults(config);
+    return implied.isEmpty()
+        ? config
+        : bindAll(
+            ConfigBinder.bind(defaults, ConfigSource.flags(implied)), new ArrayList<>(), sources);
+  }
+
+  private T bindAll(T defaults, Collection<String> withoutEffect, ConfigSource... sources) {
     var config = defaults;
     for (var source : sources) {
       var translation = new Translation(withoutEffect);

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -165,6 +166,11 @@ public final class ConfigText {
       return table;
     }
 
+    /// The order of an immutable map differs from run to run.
+    private static @Nullable Object ordered(@Nullable Object value) {
+      return value instanceof Map<?, ?> map ? new TreeMap<Object, Object>(map) : value;
+    }
+
     private void add(Record config) {
       for (var component : config.getClass().getRecordComponents()) {
         var key = KeyNames.kebab(component.getName());
@@ -173,7 +179,7 @@ public final class ConfigText {
         if (nested instanceof ConfigExtension) {
           add(nested);
         } else if (!entries.containsKey(key)) {
-          entries.put(key, nested == null ? value : of(nested));
+          entries.put(key, nested == null ? ordered(value) : of(nested));
         } else if (nested != null && entries.get(key) instanceof Table shared) {
           shared.add(nested);
         } else {

@@ -4,11 +4,16 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
 /// Building blocks for the rules of a [ConfigDialect].
 public final class KeyRules {
+  private static final String REDACT = "security.redact-info-log";
+  private static final String METHOD = "security.encryption.data-encryption-method";
+  private static final String PLAINTEXT = "plaintext";
+
   private KeyRules() {}
 
   /// The rules that TiKV's and PD's files share, in a mutable map.
@@ -16,11 +21,18 @@ public final class KeyRules {
     var rules = new HashMap<String, KeyRule>();
     rules.put("log-level", KeyRule.renamedTo("log.level"));
     rules.put("log-file", KeyRule.renamedTo("log.file.filename"));
-    var redact = "security.redact-info-log";
-    rules.put(redact, new KeyRule.Applied(redact, KeyRules::redaction));
-    var method = "security.encryption.data-encryption-method";
-    rules.put(method, new KeyRule.Applied(method, name -> name.isEmpty() ? "plaintext" : name));
+    rules.put(REDACT, new KeyRule.Applied(REDACT, KeyRules::redaction));
+    rules.put(METHOD, new KeyRule.Applied(METHOD, name -> name.isEmpty() ? PLAINTEXT : name));
     return rules;
+  }
+
+  /// The defaults that follow from other settings of `config`: encryption at rest turns on the
+  /// redaction of logs.
+  static List<ConfigSource.Flag> impliedDefaults(Record config) {
+    var method = ConfigText.toMap(config).get(METHOD);
+    return method == null || ConfigText.toFlag(method).equals(PLAINTEXT)
+        ? List.of()
+        : List.of(new ConfigSource.Flag(METHOD, REDACT, "true"));
   }
 
   /// `marker` asks for user data to be marked for later removal. Removing it at once is safe.

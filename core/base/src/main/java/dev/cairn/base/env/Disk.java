@@ -25,6 +25,9 @@ public interface Disk {
   /// Creates the directory and its parents where they are missing, and makes their names durable.
   void createDirectories(Path directory) throws IOException;
 
+  /// Makes an existing file or directory private to its owner, as new ones are, if this user may.
+  default void makePrivate(Path path) throws IOException {}
+
   /// The names (not paths) in a directory, sorted; empty when the directory does not exist.
   List<String> list(Path directory) throws IOException;
 

@@ -22,7 +22,7 @@ final class DurableDirectories {
     if (!Files.isDirectory(directory)) {
       create(parent, sync);
       // Unlike createDirectory, this tolerates another process that creates it at the same time.
-      Files.createDirectories(directory);
+      PrivateFiles.createDirectories(directory);
     } else if (!mayBeUnsynced(directory, parent)) {
       return;
     }

@@ -37,6 +37,11 @@ public abstract class ForwardingDisk implements Disk {
   }
 
   @Override
+  public void makePrivate(Path path) throws IOException {
+    delegate.makePrivate(path);
+  }
+
+  @Override
   public List<String> list(Path directory) throws IOException {
     return delegate.list(directory);
   }

@@ -37,12 +37,17 @@ final class SystemDisk implements Disk {
 
   @Override
   public File openForWrite(Path path) throws IOException {
-    return new ChannelFile(FileChannel.open(path, CREATE, READ, WRITE), syncs, syncNanos);
+    return new ChannelFile(PrivateFiles.open(path, CREATE, READ, WRITE), syncs, syncNanos);
   }
 
   @Override
   public void createDirectories(Path directory) throws IOException {
     DurableDirectories.create(directory, this::syncDirectory);
+  }
+
+  @Override
+  public void makePrivate(Path path) throws IOException {
+    PrivateFiles.restrict(path);
   }
 
   @Override
@@ -131,7 +136,7 @@ final class SystemDisk implements Disk {
     }
     boolean held = false;
     try {
-      var channel = FileChannel.open(real.resolve("LOCK.cairn"), CREATE, WRITE);
+      var channel = PrivateFiles.open(real.resolve("LOCK.cairn"), CREATE, WRITE);
       try {
         held = channel.tryLock() != null;
       } finally {

@@ -17,8 +17,12 @@ public record FormatLevel(int number) implements Comparable<FormatLevel> {
   /// that ingest files or hold the writes of functions. Adds blob files and receipts to its engine.
   public static final FormatLevel LEVEL_3 = new FormatLevel(3);
 
+  /// Adds the log entry and the message that destroy a range, and receipts whose fingerprint leaves
+  /// out the keyspace.
+  public static final FormatLevel LEVEL_4 = new FormatLevel(4);
+
   /// The highest level that this binary can read and write.
-  public static final FormatLevel SUPPORTED = LEVEL_3;
+  public static final FormatLevel SUPPORTED = LEVEL_4;
 
   public FormatLevel {
     if (number < 1) {

@@ -27,6 +27,7 @@ public enum RawFormat {
   /// The expiry of a value without a TTL.
   public static final long NEVER = 0;
 
+  private static final long MILLIS_PER_SECOND = 1_000;
   private static final int EXPIRY_BYTES = 8;
   private static final int EXPIRES = 1;
   private static final int DELETED = 2;
@@ -57,14 +58,22 @@ public enum RawFormat {
     return this != V1;
   }
 
-  /// The expiry time for a TTL that starts at `nowSeconds`. A TTL of 0, or one that overflows,
-  /// never expires.
-  public static long expiry(long ttlSeconds, long nowSeconds) {
+  /// The expiry time for a TTL that starts at `nowMillis`, rounded up so that it never ends early.
+  /// A TTL of 0, or one that overflows, never expires.
+  public static long expiry(long ttlSeconds, long nowMillis) {
     if (ttlSeconds == 0) {
       return NEVER;
     }
-    long expiry = ttlSeconds + nowSeconds;
-    return Long.compareUnsigned(expiry, nowSeconds) < 0 ? -1L : expiry;
+    long start = Math.ceilDiv(nowMillis, MILLIS_PER_SECOND);
+    long expiry = ttlSeconds + start;
+    return Long.compareUnsigned(expiry, start) < 0 ? -1L : expiry;
+  }
+
+  /// The whole seconds that a live pair has left, so never more than its TTL. At least 1, because 0
+  /// means that it never expires.
+  public static long remainingTtl(long expiry, long nowMillis) {
+    long left = expiry - Math.ceilDiv(nowMillis, MILLIS_PER_SECOND);
+    return expiry == NEVER ? 0 : left == 0 ? 1 : left;
   }
 
   /// Encodes `value` for storage. May return `value` itself.

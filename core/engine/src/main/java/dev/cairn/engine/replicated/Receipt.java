@@ -7,6 +7,7 @@ import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Reads;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /// Records that a request was applied, so that a repeat of it is not. Replicas keep it for at least
@@ -28,6 +29,20 @@ public record Receipt(Key key, byte[] value) {
     byte[] encoded = MemComparable.encode(anchor.bytes());
     return Key.of(
         ByteBuffer.allocate(encoded.length + requestId.length).put(encoded).put(requestId).array());
+  }
+
+  /// The inverse of [#inSlot(int, Key)].
+  public static Receipt ofData(byte[] dataKey, byte[] value) {
+    return new Receipt(Key.of(Arrays.copyOfRange(dataKey, 1, dataKey.length)), value);
+  }
+
+  public Key anchor() {
+    return Key.of(MemComparable.decode(MemComparable.withoutWhatFollows(key.bytes())));
+  }
+
+  public byte[] requestId() {
+    return Arrays.copyOfRange(
+        key.bytes(), MemComparable.withoutWhatFollows(key.bytes()).length, key.length());
   }
 
   /// The value of the receipt with this key, or null.

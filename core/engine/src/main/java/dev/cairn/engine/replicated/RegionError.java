@@ -132,6 +132,29 @@ public sealed interface RegionError {
     }
   }
 
+  /// The request would need more memory than the store gives to one.
+  record RequestTooLarge(long region, long limitBytes) implements RegionError {
+    @Override
+    public String message() {
+      return "the request to region "
+          + region
+          + " would need more than "
+          + limitBytes
+          + " bytes of memory; use fewer keys at a time";
+    }
+  }
+
+  /// A reverse scan without an upper bound began in a Region other than the last, so it would miss
+  /// keys.
+  record OpenReverseScan(long region) implements RegionError {
+    @Override
+    public String message() {
+      return "a reverse scan without an upper bound must begin in the last region, but the client sent it to region "
+          + region
+          + "; give the scan an upper bound";
+    }
+  }
+
   /// The leader dropped the proposal, for example during a leader transfer. The write did not
   /// happen.
   record ProposalDropped(String reason) implements RegionError {

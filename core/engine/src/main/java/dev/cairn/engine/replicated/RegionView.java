@@ -38,6 +38,11 @@ public interface RegionView {
     return GcSafePoints.NONE;
   }
 
+  /// Whether the Region's writes are tracked, so that a deletion must also name its missing keys.
+  default boolean tracksWrites() {
+    return false;
+  }
+
   /// The version of the buckets that this replica has reported to PD, or 0.
   default long bucketsVersion() {
     return 0;

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Records how long a request spends in each stage, and carries its deadline.
+/// Records how long a request spends in each stage, and carries its deadline and its memory.
 ///
 /// Created when the request arrives. While the request is dispatched, a new [RegionContext] picks
 /// it up through [#current] and carries it from there. One thread at a time may use it.
@@ -22,6 +22,7 @@ public final class Stages {
   private long begun;
   private long unblocked;
   private @Nullable EntryTimes entry;
+  private @Nullable RequestMemory memory;
 
   /// Starts timing a request that has just arrived.
   public Stages(Clock clock) {
@@ -38,6 +39,20 @@ public final class Stages {
   /// Whether the client has stopped waiting.
   public boolean isPastDeadline() {
     return hasDeadline && clock.monotonicNanos() - deadline >= 0;
+  }
+
+  public void setMemory(RequestMemory memory) {
+    this.memory = memory;
+  }
+
+  /// What counts the request's reads and writes, or null.
+  public @Nullable RequestMemory memory() {
+    return memory;
+  }
+
+  /// The time since the request arrived.
+  public Duration elapsed() {
+    return Duration.ofNanos(clock.monotonicNanos() - arrived);
   }
 
   /// Records that the request had waited for its tenant's quota before it was timed.

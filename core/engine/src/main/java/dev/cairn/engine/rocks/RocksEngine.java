@@ -152,7 +152,7 @@ public final class RocksEngine implements Engine {
     var cache = new BlockCache(options.blockCacheBytes());
     var flushListener = new RocksEventListener();
     var settings = new NativeOptions(options, cache, flushListener);
-    settings.database().setEnv(fileAccess.env());
+    fileAccess.configure(settings.database());
     adjust.accept(settings);
     var handles = new ArrayList<ColumnFamilyHandle>();
     try {

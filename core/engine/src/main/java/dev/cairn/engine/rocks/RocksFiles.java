@@ -6,7 +6,9 @@ import dev.cairn.engine.cipher.DataKeyRing;
 import dev.cairn.engine.cipher.EncryptedDisk;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.DBOptions;
 import org.rocksdb.Env;
+import org.rocksdb.InfoLogLevel;
 import org.rocksdb.Options;
 
 /// How RocksDB and Java access the same files: both as they are, or both encrypted.
@@ -22,6 +24,14 @@ record RocksFiles(@Nullable DataKeyRing keys) {
 
   Env env() {
     return keys == null ? Env.getDefault() : RocksEncryption.env(keys);
+  }
+
+  /// RocksDB does not encrypt its `LOG`, in which warnings and errors can quote keys.
+  void configure(DBOptions database) {
+    database.setEnv(env());
+    if (keys != null) {
+      database.setInfoLogLevel(InfoLogLevel.HEADER_LEVEL);
+    }
   }
 
   /// Default options with that Env, for reading or writing a single SST file. The caller closes

@@ -66,8 +66,9 @@ final class RawFormatTest {
   @Test
   void aTtlCountsFromNowAndSaturates() {
     assertThat(RawFormat.expiry(0, 100)).isEqualTo(RawFormat.NEVER);
-    assertThat(RawFormat.expiry(5, 100)).isEqualTo(105);
-    assertThat(RawFormat.expiry(-1, 100)).isEqualTo(-1);
+    assertThat(RawFormat.expiry(5, 100_000)).isEqualTo(105);
+    assertThat(RawFormat.expiry(5, 100_001)).isEqualTo(106);
+    assertThat(RawFormat.expiry(-1, 100_000)).isEqualTo(-1);
     assertThat(RawFormat.V2.isLive(RawFormat.V2.encode(bytes(), -1), Long.MAX_VALUE)).isTrue();
   }
 

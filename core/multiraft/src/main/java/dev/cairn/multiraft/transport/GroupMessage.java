@@ -134,6 +134,21 @@ public sealed interface GroupMessage {
       long group, PeerRef from, PeerRef to, MessageEpoch epoch, long index, byte[] entry)
       implements GroupMessage {}
 
+  /// Asks the leader to propose the deletion of all data in `range`, which has an end. Needs format
+  /// level 4.
+  ///
+  /// @param term the sender's term
+  /// @param index an index that the sender had applied before it saw data in the range
+  record DestroyRange(
+      long group,
+      PeerRef from,
+      PeerRef to,
+      MessageEpoch epoch,
+      long term,
+      long index,
+      KeyRange range)
+      implements GroupMessage {}
+
   /// The group no longer exists: it was merged into `target`.
   record Merged(long group, PeerRef from, PeerRef to, MessageEpoch epoch, long target)
       implements GroupMessage {}

@@ -119,6 +119,7 @@ public final class AccessControl implements AutoCloseable {
     var file = new AuditFile(disk, Path.of(path), AuditFile.ROTATE_AT_BYTES);
     try {
       file.append("");
+      file.makePrivate();
       return file;
     } catch (IOException e) {
       throw new CairnException(

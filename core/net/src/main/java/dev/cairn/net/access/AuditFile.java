@@ -30,6 +30,13 @@ record AuditFile(Disk disk, Path path, long rotateAtBytes) {
     }
   }
 
+  /// Makes the existing files private to their owner.
+  void makePrivate() throws IOException {
+    for (int age = 0; age <= ROTATED_FILES_MAX; age++) {
+      disk.makePrivate(rotated(age));
+    }
+  }
+
   private boolean isFull() throws IOException {
     if (!disk.exists(path)) {
       return false;

@@ -1,17 +1,13 @@
 package dev.cairn.net.debug;
 
-import com.google.protobuf.ByteString;
 import dev.cairn.net.status.StatusReply;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.text.ParseException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
-import jdk.jfr.Configuration;
-import jdk.jfr.Recording;
 import one.profiler.AsyncProfiler;
 
 /// Profiles this process, one request at a time. A request blocks for the profile's duration.
@@ -78,18 +74,9 @@ final class Profiler {
   }
 
   private static StatusReply runFlightRecorder(ProfileQuery request) {
-    try (var recording = new Recording(Configuration.getConfiguration("profile"))) {
-      recording.start();
-      sleep(request);
-      recording.stop();
-      var file = Files.createTempFile("cairn-", ".jfr");
-      try {
-        recording.dump(file);
-        return new StatusReply(
-            200, "application/octet-stream", ByteString.copyFrom(Files.readAllBytes(file)));
-      } finally {
-        Files.delete(file);
-      }
+    try {
+      return new StatusReply(
+          200, "application/octet-stream", FlightRecording.record(() -> sleep(request)));
     } catch (IOException failed) {
       throw new UncheckedIOException("cannot write the JFR recording", failed);
     } catch (ParseException broken) {

@@ -10,6 +10,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandler;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
 import java.util.Optional;
@@ -60,6 +61,11 @@ public final class JsonHttpClient implements AutoCloseable {
     return URI.create(tls.scheme() + "://" + address + path);
   }
 
+  /// Whether it presents a client certificate.
+  public boolean hasCertificate() {
+    return tls.isOn() && !tls.credentials().chain().isEmpty();
+  }
+
   /// The body of the response to a GET. Empty if there is no response, or its status is not 200.
   public Optional<String> get(HostPort address, String path) {
     try {
@@ -76,13 +82,20 @@ public final class JsonHttpClient implements AutoCloseable {
   /// @throws IOException if there is no response; its message names the cause
   public HttpResponse<String> send(String method, URI uri, @Nullable String json)
       throws IOException {
+    return send(method, uri, json, BodyHandlers.ofString());
+  }
+
+  /// The same, where `handler` reads the body.
+  public HttpResponse<String> send(
+      String method, URI uri, @Nullable String json, BodyHandler<String> handler)
+      throws IOException {
     var body = json == null ? BodyPublishers.noBody() : BodyPublishers.ofString(json);
     var request = HttpRequest.newBuilder(uri).timeout(timeout).method(method, body);
     if (json != null) {
       request.header("Content-Type", "application/json");
     }
     tls.refresh();
-    var response = start(request.build());
+    var response = start(request.build(), handler);
     try {
       // The JDK does not promise that a shutdown ends the requests in progress.
       CompletableFuture.anyOf(response, closed).get();
@@ -100,8 +113,8 @@ public final class JsonHttpClient implements AutoCloseable {
     }
   }
 
-  private synchronized CompletableFuture<HttpResponse<String>> start(HttpRequest request)
-      throws IOException {
+  private synchronized CompletableFuture<HttpResponse<String>> start(
+      HttpRequest request, BodyHandler<String> handler) throws IOException {
     if (closed.isDone()) {
       throw new IOException(CLOSED);
     }
@@ -113,7 +126,7 @@ public final class JsonHttpClient implements AutoCloseable {
     if (client == null) {
       client = (tls.isOn() ? builder.sslContext(tls.forHttp()) : builder).build();
     }
-    return client.sendAsync(request, BodyHandlers.ofString());
+    return client.sendAsync(request, handler);
   }
 
   /// Fails the requests in progress and all later ones. Does not wait.

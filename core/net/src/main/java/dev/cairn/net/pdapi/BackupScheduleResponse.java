@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.PropertyNamingStrategies.KebabCaseStrategy;
 import com.fasterxml.jackson.databind.annotation.JsonNaming;
 import dev.cairn.net.pdapi.PdJson.MayBeNull;
+import dev.cairn.net.pdapi.PdJson.OmitEmpty;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +42,10 @@ public record BackupScheduleResponse(
 
   public record Backup(String path, String time, long ts, long ageSeconds, long bytes) {}
 
-  public record Window(String from, String to) {}
+  /// @param rawGaps the times in the window to which raw keys may not be restorable
+  public record Window(String from, String to, @OmitEmpty List<Gap> rawGaps) {}
+
+  public record Gap(String from, String to) {}
 
   public record Log(String state, @MayBeNull @Nullable String storage, boolean owned) {}
 

@@ -1,7 +1,6 @@
 package dev.cairn.net.recovery;
 
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
@@ -37,10 +36,9 @@ public record RecoveryRequest(
     keyspaceNames.keySet().forEach(StoreSurvey::checkKeyspace);
   }
 
-  /// These instructions, added to or corrected by those of a later run of the command.
+  /// These instructions, added to or corrected by those of a later run of the command. Only the
+  /// later run decides what may be lost.
   public RecoveryRequest amendedBy(RecoveryRequest later) {
-    var gone = new HashSet<>(goneStores);
-    gone.addAll(later.goneStores);
     var names = new HashMap<>(keyspaceNames);
     names.values().removeAll(later.keyspaceNames.values());
     names.putAll(later.keyspaceNames);
@@ -49,9 +47,9 @@ public record RecoveryRequest(
         later.cluster == 0 ? cluster : later.cluster,
         later.allocId == 0 ? allocId : later.allocId,
         later.timestamp == 0 ? timestamp : later.timestamp,
-        gone,
+        later.goneStores,
         names,
-        allowMissingRanges || later.allowMissingRanges,
-        allowFutureTimestamp || later.allowFutureTimestamp);
+        later.allowMissingRanges,
+        later.allowFutureTimestamp);
   }
 }

@@ -1,8 +1,10 @@
 package dev.cairn.net.recovery;
 
+import dev.cairn.net.access.BlockFile;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /// What one store knows of the state that PD keeps.
 ///
@@ -16,6 +18,7 @@ import java.util.Set;
 /// @param formatLevel the level that its data directory is marked with
 /// @param regions the `metapb.Region` of each replica, in base64
 /// @param formerRegions the same for replicas that moved away; their ranges may be outdated
+/// @param blocks null from release 0.5
 public record StoreSurvey(
     long cluster,
     long store,
@@ -28,7 +31,8 @@ public record StoreSurvey(
     Set<Integer> keyspaces,
     int formatLevel,
     List<String> regions,
-    List<String> formerRegions) {
+    List<String> formerRegions,
+    BlockFile.@Nullable Contents blocks) {
   private static final int KEYSPACE_ID_MAX = 0xff_ffff;
 
   /// Ids and timestamps above this would leave too few for the future.

@@ -3,7 +3,6 @@ package dev.cairn.net.status;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.net.access.PlaintextWarning;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.http.HttpPort;
 import dev.cairn.net.tls.Tls;
@@ -63,7 +62,6 @@ public final class StatusServer implements AutoCloseable {
           ErrorCode.CONFIG_INVALID,
           "status port: cannot resolve host " + address.host() + ", set by " + address.flag());
     }
-    PlaintextWarning.logIfExposed(address.flag(), socket, tls);
     var eventLoops = EventLoops.open("status", 1);
     try {
       var port =

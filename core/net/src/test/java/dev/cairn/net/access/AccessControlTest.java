@@ -10,8 +10,6 @@ import dev.cairn.net.tls.TlsConfig;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -90,16 +88,5 @@ final class AccessControlTest {
         .isEqualTo("app");
     assertThat(CertificateNames.commonName(certificate("CN=app,CN=cairn").getCertificate()))
         .isEmpty();
-  }
-
-  @Test
-  void onlyPlaintextBeyondLoopbackCountsAsExposed() {
-    var wildcard = new InetSocketAddress(0);
-    assertThat(PlaintextWarning.isExposed(wildcard, Tls.NONE)).isTrue();
-    assertThat(PlaintextWarning.isExposed(wildcard, Tls.once(mutual))).isFalse();
-    assertThat(
-            PlaintextWarning.isExposed(
-                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), Tls.NONE))
-        .isFalse();
   }
 }

@@ -29,12 +29,12 @@ public final class EventLoops implements AutoCloseable {
 
   private final EventLoopGroup group;
   private final boolean epoll;
-  private final boolean owned;
+  private final Runnable onClose;
 
-  private EventLoops(EventLoopGroup group, boolean epoll, boolean owned) {
+  private EventLoops(EventLoopGroup group, boolean epoll, Runnable onClose) {
     this.group = group;
     this.epoll = epoll;
-    this.owned = owned;
+    this.onClose = onClose;
   }
 
   /// Opens `threads` loops (at least 1) whose threads are named `name-…`.
@@ -43,13 +43,18 @@ public final class EventLoops implements AutoCloseable {
     IoHandlerFactory io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
     var group = new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), io);
     group.forEach(thread -> thread.execute(() -> LateWakes.begin(thread)));
-    return new EventLoops(group, epoll, true);
+    return new EventLoops(group, epoll, () -> stop(group));
+  }
+
+  /// A view of all the threads, whose [#close] only runs `onClose`.
+  public EventLoops view(Runnable onClose) {
+    return new EventLoops(group, epoll, onClose);
   }
 
   /// A view of one of the threads, so that connections which work together avoid cross-thread
   /// wake-ups. It stops with this instance; closing the view does nothing.
   public EventLoops one() {
-    return new EventLoops(group.next(), epoll, false);
+    return new EventLoops(group.next(), epoll, () -> {});
   }
 
   /// The loops, for gRPC's builders.
@@ -85,9 +90,10 @@ public final class EventLoops implements AutoCloseable {
   /// Runs the queued tasks, then stops the threads, waiting up to five seconds.
   @Override
   public void close() {
-    if (!owned) {
-      return;
-    }
+    onClose.run();
+  }
+
+  private static void stop(EventLoopGroup group) {
     var closed = group.shutdownGracefully(0, CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
     closed.awaitUninterruptibly(CLOSE_SECONDS_MAX, TimeUnit.SECONDS);
   }

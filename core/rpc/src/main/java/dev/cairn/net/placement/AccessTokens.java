@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```
 /// "/cairn-tokens/" ID ["/" expiresMillis] = name
+/// "/cairn-disabled-tokens/" ID ["/" expiresMillis] = name     moved there by a recovery of PD
 /// "/cairn-token-creations/" ID            = millis " " keyHash " " name
 /// ```
 ///
@@ -28,6 +29,11 @@ import org.jspecify.annotations.Nullable;
 public record AccessTokens(PdClient pd) {
   /// How long a server may rely on a lookup.
   public static final Duration CACHE_TIME = Duration.ofSeconds(5);
+
+  /// The etcd directories of the tokens that work, and of those that do not.
+  public static final String PATH = "/cairn-tokens/";
+
+  public static final String DISABLED_PATH = "/cairn-disabled-tokens/";
 
   private static final Pattern EXPIRING = Pattern.compile("(.+)/([1-9][0-9]{0,17})");
   private static final Pattern CREATION = Pattern.compile("([0-9]{1,18}) ([0-9a-f]*) (\\P{Cc}*)");
@@ -58,7 +64,22 @@ public record AccessTokens(PdClient pd) {
 
   /// The tokens whose ids begin with `idPrefix`, also expired ones.
   public List<AccessToken> find(String idPrefix) {
-    return tokenDirectory().find(idPrefix).entrySet().stream()
+    return find(tokenDirectory(), idPrefix);
+  }
+
+  /// The same for the tokens that a recovery of PD has disabled.
+  public List<AccessToken> findDisabled(String idPrefix) {
+    return find(disabledDirectory(), idPrefix);
+  }
+
+  /// Makes a disabled token work again.
+  public void enable(AccessToken token) {
+    tokenDirectory().put(key(token), token.name());
+    disabledDirectory().delete(key(token));
+  }
+
+  private static List<AccessToken> find(EtcdDirectory directory, String idPrefix) {
+    return directory.find(idPrefix).entrySet().stream()
         .map(entry -> parse(entry.getKey(), entry.getValue()))
         .toList();
   }
@@ -77,6 +98,7 @@ public record AccessTokens(PdClient pd) {
   }
 
   public void delete(AccessToken token) {
+    disabledDirectory().delete(key(token));
     tokenDirectory().delete(key(token));
     creationDirectory().delete(token.id());
   }
@@ -98,7 +120,11 @@ public record AccessTokens(PdClient pd) {
   }
 
   private EtcdDirectory tokenDirectory() {
-    return new EtcdDirectory(pd, "/cairn-tokens/");
+    return new EtcdDirectory(pd, PATH);
+  }
+
+  private EtcdDirectory disabledDirectory() {
+    return new EtcdDirectory(pd, DISABLED_PATH);
   }
 
   private EtcdDirectory creationDirectory() {

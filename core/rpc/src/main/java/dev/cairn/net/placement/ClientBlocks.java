@@ -40,10 +40,15 @@ public record ClientBlocks(PdClient pd) {
         .thenApply(found -> names(found.getKvsList()));
   }
 
+  /// A client's key within the [#DIRECTORY].
+  public static String key(String client) {
+    return HexFormat.of().formatHex(client.getBytes(UTF_8));
+  }
+
   /// Blocks until PD has stored the change.
   public void set(String client, boolean isBlocked) {
     var directory = new EtcdDirectory(pd, DIRECTORY);
-    var key = HexFormat.of().formatHex(client.getBytes(UTF_8));
+    var key = key(client);
     if (isBlocked) {
       directory.put(key, client);
     } else {

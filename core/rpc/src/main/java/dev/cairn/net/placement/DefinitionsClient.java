@@ -19,6 +19,10 @@ public record DefinitionsClient(PdClient pd, PdRetries retries) {
   /// only if that does not follow from its keyspaces.
   public static final String KEYSPACE_ID_FLOOR = "keyspace id floor";
 
+  /// The kind of the definitions whose ids are the hashes of revoked keys, and whose values are
+  /// their names.
+  public static final String REVOKED_KEY = "revoked key";
+
   public static Definition keyspaceIdFloor(int floor) {
     return Definition.newBuilder()
         .setKind(KEYSPACE_ID_FLOOR)

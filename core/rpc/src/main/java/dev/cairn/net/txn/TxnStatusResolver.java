@@ -52,6 +52,11 @@ public record TxnStatusResolver<E extends Exception>(Rpcs<E> rpcs, long readerTs
     return checkPrimary(lock, false);
   }
 
+  /// The same, but only the primary key decides, also for an async commit.
+  public TxnStatus resolveAtPrimary(LockInfo lock) throws E {
+    return checkPrimary(lock, true);
+  }
+
   /// `forceSyncCommit` says that an async commit is known to have fallen back to 2PC.
   private TxnStatus checkPrimary(LockInfo lock, boolean forceSyncCommit) throws E {
     var status =

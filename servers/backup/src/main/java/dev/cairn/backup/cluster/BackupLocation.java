@@ -1,5 +1,6 @@
 package dev.cairn.backup.cluster;
 
+import com.google.common.hash.Hashing;
 import dev.cairn.backup.format.DefinitionsFile;
 import dev.cairn.backup.format.FullManifest;
 import dev.cairn.backup.format.FullManifest.Keyspace;
@@ -12,6 +13,7 @@ import dev.cairn.backup.history.HistoryFile;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.NameSet;
 import dev.cairn.backup.storage.StorageException;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
@@ -28,6 +30,10 @@ import org.slf4j.LoggerFactory;
 final class BackupLocation {
   private static final Logger log = LoggerFactory.getLogger(BackupLocation.class);
   private static final String LOG_BACKUP = "log/";
+
+  /// Holds an empty file whose name has a digest of the server-side encryption, if there is any. It
+  /// has the name of a data file of no store, so the end of the backup deletes it.
+  private static final String SSE_DIRECTORY = FullManifest.DATA_DIRECTORY + "0/";
 
   private final ExternalStorage storage;
   private List<Segment> savedSegments = List.of();
@@ -87,6 +93,23 @@ final class BackupLocation {
             run,
             segment -> segment.files().stream().allMatch(file -> present.contains(file.name())));
     return kept.isEmpty() ? new ManifestBuilder(earlier.clusterId(), run, run) : kept;
+  }
+
+  /// Whether the unfinished backup has this server-side encryption. Another key file fails a read,
+  /// but S3 decrypts with any setting.
+  boolean hasServerSideEncryption(String sse) {
+    return storage.list(SSE_DIRECTORY).equals(sseFiles(sse));
+  }
+
+  /// Call it before the first data file.
+  void recordServerSideEncryption(String sse) {
+    storage.list(SSE_DIRECTORY).forEach(storage::delete);
+    sseFiles(sse).forEach(name -> storage.write(name, new byte[0]));
+  }
+
+  private static List<String> sseFiles(String sse) {
+    long digest = Hashing.sha256().hashString(sse, StandardCharsets.UTF_8).asLong();
+    return sse.isEmpty() ? List.of() : List.of(SSE_DIRECTORY + "0-%016x-0".formatted(digest));
   }
 
   /// Makes `start`'s run the owner. A command that still runs here fails at its next write.

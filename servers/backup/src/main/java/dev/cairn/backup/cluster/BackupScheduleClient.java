@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import kvproto.cairnpb.BackupScheduleInfo;
 import kvproto.cairnpb.BackupScheduleResponse;
@@ -141,18 +142,33 @@ public final class BackupScheduleClient {
     }
   }
 
+  /// What a removal does with the log backup that the schedule has started.
+  public enum LogEnd {
+    KEEP,
+    /// The removal fails unless the log can be flushed.
+    FLUSH_AND_STOP,
+    /// It is stopped even if the flush fails.
+    FORCE_STOP
+  }
+
   /// Removes the schedule, and returns whether there was one to remove. Its backups stay.
   ///
   /// @param onlyOf if not null, a schedule of another owner stays
-  /// @param keepLog otherwise the log backup that the schedule has started is flushed and stopped
-  public boolean remove(@Nullable Owner onlyOf, boolean keepLog) {
+  /// @param onWarning is told if the stopped log lacks writes
+  public boolean remove(@Nullable Owner onlyOf, LogEnd end, Consumer<String> onWarning) {
+    boolean keepLog = end == LogEnd.KEEP;
     var found = get("");
     var setBy = onlyOf == null ? "" : onlyOf.label();
     if (onlyOf != null && !found.getSchedule().getSetBy().equals(setBy)) {
       return false;
     }
     if (found.getOwnsLog() && !keepLog) {
-      flushIfPossible(cluster, clock);
+      new FinalLogFlush(cluster, clock)
+          .require(
+              new LogTaskAdmin(cluster.pd()).task(),
+              end == LogEnd.FORCE_STOP,
+              "cairn backup schedule remove --force")
+          .forEach(onWarning);
     }
     var request = RemoveBackupScheduleRequest.newBuilder().setSetBy(setBy).setKeepLog(keepLog);
     var left =
@@ -172,19 +188,11 @@ public final class BackupScheduleClient {
 
   /// Brings the log's checkpoint up to date. A log that cannot flush keeps the one that it has.
   static void flushIfPossible(ClusterConnection cluster, Clock clock) {
-    String problem;
-    try {
-      var result = ClusterLogFlush.run(cluster, clock, FLUSH_TIMEOUT);
-      if (result.complete()) {
-        return;
-      }
-      problem = "timed out; " + String.join("; ", result.problems());
-    } catch (CairnException e) {
-      problem = String.valueOf(e.getMessage());
-    }
-    log.atWarn()
-        .addKeyValue("reason", problem)
-        .log("cannot flush the log backup; it lacks the changes after its checkpoint");
+    ClusterLogFlush.attempt(cluster, clock, FLUSH_TIMEOUT)
+        .ifPresent(problem ->
+            log.atWarn()
+                .addKeyValue("reason", problem)
+                .log("cannot flush the log backup; it lacks the changes after its checkpoint"));
   }
 
   private BackupScheduleResponse get(String storageUrl) {

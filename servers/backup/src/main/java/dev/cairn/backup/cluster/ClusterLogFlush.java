@@ -1,5 +1,6 @@
 package dev.cairn.backup.cluster;
 
+import dev.cairn.base.config.DurationText;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import kvproto.cairnpb.LogTaskInfo;
 
@@ -22,6 +24,7 @@ import kvproto.cairnpb.LogTaskInfo;
 /// Not thread-safe.
 public final class ClusterLogFlush {
   private static final Duration RETRY_FIRST = Duration.ofMillis(250);
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration RETRY_MAX = Duration.ofSeconds(2);
 
   private final ClusterConnection cluster;
@@ -37,7 +40,14 @@ public final class ClusterLogFlush {
   ///
   /// @param complete whether `checkpoint` reached `targetTs` before the timeout
   /// @param problems why stores did not flush, or PD did not respond; empty if complete
-  public record Result(boolean complete, long targetTs, long checkpoint, List<String> problems) {}
+  public record Result(boolean complete, long targetTs, long checkpoint, List<String> problems) {
+    /// Why an incomplete flush has not reached its target.
+    public String cause() {
+      return problems.isEmpty()
+          ? "all stores flushed, so an open transaction, a running scan or a Region without a leader holds the checkpoint"
+          : String.join("; ", problems);
+    }
+  }
 
   private ClusterLogFlush(ClusterConnection cluster, Clock clock, Duration timeout) {
     this.cluster = cluster;
@@ -58,6 +68,35 @@ public final class ClusterLogFlush {
     } finally {
       flush.calls.values().forEach(call -> call.response().cancel(false));
     }
+  }
+
+  /// Like [#run], but returns why the flush has failed or timed out.
+  public static Optional<String> attempt(ClusterConnection cluster, Clock clock, Duration timeout) {
+    try {
+      var result = run(cluster, clock, timeout);
+      return result.complete()
+          ? Optional.empty()
+          : Optional.of(
+              "the flush timed out after " + DurationText.of(timeout) + ": " + result.cause());
+    } catch (CairnException e) {
+      return Optional.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /// Flushes a running task before all stores stop, and returns a warning if that fails. The
+  /// stores' own flushes do not suffice, since the last ones to stop have no quorum.
+  public static Optional<String> beforeShutdown(ClusterConnection cluster, Clock clock) {
+    try {
+      var status = new LogTaskAdmin(cluster.pd()).status();
+      if (!status.hasTask() || status.getTask().getPaused()) {
+        return Optional.empty();
+      }
+    } catch (CairnException _) {
+      // Without PD, no store can flush.
+      return Optional.empty();
+    }
+    return attempt(cluster, clock, SHUTDOWN_TIMEOUT)
+        .map(problem -> "the log backup lacks the last writes: " + problem);
   }
 
   private Result reach(long targetTs) {

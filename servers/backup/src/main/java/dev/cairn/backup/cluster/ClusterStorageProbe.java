@@ -12,8 +12,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Future;
+import java.util.function.Function;
 import kvproto.cairnpb.BackupStorageGrpc;
 import kvproto.cairnpb.ProbeStorageRequest;
 import kvproto.cairnpb.ProbeStorageRequest.Step;
@@ -23,6 +25,7 @@ import kvproto.metapb.Store;
 /// Has all stores take the steps of a [dev.cairn.backup.schedule.StorageProbe].
 final class ClusterStorageProbe {
   private static final Duration TIMEOUT_MIN = Duration.ofSeconds(60);
+  private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(2);
 
   private final ClusterConnection cluster;
   private final ProbeStorageRequest template;
@@ -57,28 +60,55 @@ final class ClusterStorageProbe {
     return List.copyOf(probe.warnings);
   }
 
+  /// Throws [StorageException] if `storage` is not encrypted, and a store refuses to open it.
+  /// Nothing is written. A store that does not answer is left out, since it makes the same check
+  /// before it writes.
+  static void requireAccepted(ClusterConnection cluster, StorageConfig storage) {
+    if (storage.isEncrypted()) {
+      return;
+    }
+    var probe = new ClusterStorageProbe(cluster, storage);
+    probe
+        .callAll(_ -> probe.template, OPEN_TIMEOUT)
+        .forEach((store, call) -> {
+          if (call.state() == Future.State.SUCCESS && !call.resultNow().getError().isEmpty()) {
+            throw probe.failure(store, call).orElseThrow();
+          }
+        });
+  }
+
   /// Waits for all stores, and returns the first failure.
   private Optional<CairnException> run(Step step) {
     var timeout = cluster.timeout().compareTo(TIMEOUT_MIN) > 0 ? cluster.timeout() : TIMEOUT_MIN;
+    var failures = new ArrayList<CairnException>();
+    callAll(store -> request(step, store), timeout)
+        .forEach((store, call) -> failure(store, call).ifPresent(failures::add));
+    return failures.stream().findFirst();
+  }
+
+  private ProbeStorageRequest request(Step step, Store store) {
+    var request = template.toBuilder().setStep(step);
+    (step == Step.READ ? stores : List.of(store)).forEach(one -> request.addStoreIds(one.getId()));
+    return request.build();
+  }
+
+  /// Returns once all calls are done.
+  private Map<Store, Future<ProbeStorageResponse>> callAll(
+      Function<Store, ProbeStorageRequest> request, Duration timeout) {
     var calls = new LinkedHashMap<Store, Future<ProbeStorageResponse>>();
     for (var store : stores) {
-      var request = template.toBuilder().setStep(step);
-      (step == Step.READ ? stores : List.of(store))
-          .forEach(one -> request.addStoreIds(one.getId()));
       calls.put(
           store,
           cluster.call(
               store.getAddress(),
               BackupStorageGrpc.getProbeStorageMethod(),
-              request.build(),
+              request.apply(store),
               timeout));
     }
     while (!calls.values().stream().allMatch(Future::isDone)) {
       StoreFlushCall.pause();
     }
-    var failures = new ArrayList<CairnException>();
-    calls.forEach((store, call) -> failure(store, call).ifPresent(failures::add));
-    return failures.stream().findFirst();
+    return calls;
   }
 
   private Optional<CairnException> failure(Store store, Future<ProbeStorageResponse> call) {

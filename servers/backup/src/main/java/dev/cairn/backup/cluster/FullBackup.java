@@ -117,6 +117,8 @@ public final class FullBackup {
       ProgressListener progress,
       Map<Long, Long> regionMebibytes) {
     try (var storage = Storages.open(options.storage(), env)) {
+      // The first files would keep a command with a key from using the location.
+      ClusterStorageProbe.requireAccepted(cluster, options.storage());
       return run(cluster, env, options, storage, progress, regionMebibytes);
     }
   }
@@ -143,7 +145,10 @@ public final class FullBackup {
     // A timestamp is unique, so it also identifies this run.
     long run = PdClient.await(cluster.pd().timestamp());
     var manifest =
-        earlier == null ? new ManifestBuilder(clusterId, run, run) : unclaimed.resume(earlier, run);
+        earlier != null
+                && unclaimed.hasServerSideEncryption(options.storage().serverSideEncryption())
+            ? unclaimed.resume(earlier, run)
+            : new ManifestBuilder(clusterId, run, run);
     boolean resumed = !manifest.isEmpty();
     var start = manifest.progress();
     var gcHold = new GcHold(cluster.pd(), pdRetries(cluster), env.clock(), run, start.backupTs());
@@ -176,6 +181,9 @@ public final class FullBackup {
   private FullManifest complete(Map<Long, Long> regionMebibytes) {
     try {
       location.claim(state.snapshot());
+      if (state.manifest().isEmpty()) {
+        location.recordServerSideEncryption(options.storage().serverSideEncryption());
+      }
       claimHistory();
       saveDefinitions();
       state.begin(uncoveredRegions(regionMebibytes));

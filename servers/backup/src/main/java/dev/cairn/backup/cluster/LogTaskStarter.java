@@ -76,6 +76,7 @@ public final class LogTaskStarter {
               .formatted(existing.getTask().getName(), existing.getTask().getStorageUrl()));
     }
     checkLocationIsFree();
+    ClusterStorageProbe.requireAccepted(cluster, config);
     var stores = PdClient.await(cluster.pd().stores(false));
     var format = rawFormat(stores);
     long clusterId = PdClient.await(cluster.pd().clusterId());

@@ -26,7 +26,7 @@ public final class PairIngester {
     this.batcher =
         new PairBatcher(
             batchBytes + batchBytes / 8,
-            batch -> target.write(batch, format, PdClient.await(pd.timestamp()), true));
+            batch -> target.ingest(batch, format, PdClient.await(pd.timestamp())));
   }
 
   /// Null if the cluster cannot ingest files, or does not allow it to this caller.

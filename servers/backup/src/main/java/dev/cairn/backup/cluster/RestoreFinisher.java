@@ -8,6 +8,7 @@ import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.net.placement.DefinitionsClient;
 import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.placement.PdRetries;
+import dev.cairn.net.revocation.RevokedKeys;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +22,7 @@ import kvproto.cairnpb.RestoreGrpc;
 import kvproto.cairnpb.SyncSafePointsRequest;
 import kvproto.cairnpb.SyncSafePointsResponse;
 
-/// The last steps of a restore, after its keys are verified. Each can be repeated. Blocking.
+/// The steps of a restore that change the state of PD. Each can be repeated. Blocking.
 ///
 /// @param onWarning is told what could not be done
 record RestoreFinisher(ClusterConnection cluster, PdRetries retries, Consumer<String> onWarning) {
@@ -36,8 +37,21 @@ record RestoreFinisher(ClusterConnection cluster, PdRetries retries, Consumer<St
           "these changed at about the restored time, so check their settings: "
               + shortList(definitions.uncertain()));
     }
+    return put(definitions.items());
+  }
+
+  /// Has PD revoke the keys. The stores get them from PD within seconds.
+  void revoke(RevokedKeys keys) {
+    var _ =
+        put(
+            keys.names().entrySet().stream()
+                .map(key -> new Item(DefinitionsClient.REVOKED_KEY, key.getKey(), key.getValue()))
+                .toList());
+  }
+
+  private int put(List<Item> items) {
     int restored = 0;
-    for (var batch : Lists.partition(definitions.items(), DEFINITIONS_PER_CALL)) {
+    for (var batch : Lists.partition(items, DEFINITIONS_PER_CALL)) {
       var response =
           PdClient.await(client().put(batch.stream().map(RestoreFinisher::toProto).toList()));
       if (response.isEmpty()) {

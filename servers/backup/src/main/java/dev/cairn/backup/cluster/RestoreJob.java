@@ -143,19 +143,20 @@ public final class RestoreJob {
   }
 
   /// The cluster's unfinished restore, or null.
-  public @Nullable RestoreTask unfinished() {
-    return journal.task();
-  }
-
-  /// The same, without a job.
   public static @Nullable RestoreTask unfinished(ClusterConnection cluster, Duration retryTimeout) {
     return journal(cluster, retryTimeout).task();
   }
 
   /// Starts or continues the restore of `source`.
   public Result run(BackupSource source) {
+    return run(source, "");
+  }
+
+  /// The same, and records the [RestoreTask#givenTime].
+  public Result run(BackupSource source, String givenTime) {
     var only = options.onlyPrefix();
-    return new Run(only.isEmpty() ? source : new FilteredSource(source, new PrefixFilter(only)))
+    return new Run(
+            only.isEmpty() ? source : new FilteredSource(source, new PrefixFilter(only)), givenTime)
         .complete();
   }
 
@@ -174,9 +175,10 @@ public final class RestoreJob {
     private final RestoreSurvey survey;
     private final RestoreLoader loader;
     private final List<String> warnings;
+    private final RestoreFinisher finisher;
     private boolean isReloaded;
 
-    Run(BackupSource source) {
+    Run(BackupSource source, String givenTime) {
       var format = source.rawFormat();
       this.source = source;
       parts = source.parts();
@@ -184,11 +186,12 @@ public final class RestoreJob {
       keys = new RestoreKeys(format, options.prefix(), options.onlyPrefix(), source.extent());
       stores = checkStores(source, bytes > options.checkFirstBytes());
       warnings = new ArrayList<>(source.warnings());
+      finisher = new RestoreFinisher(cluster, journal.retries(), warnings::add);
       nowSeconds = expiryTime(format, warnings);
       startSeconds = nowSeconds.getAsLong();
       var earlier = journal.task();
       isResumed = earlier != null;
-      task = identify(source, earlier);
+      task = identify(source, givenTime, earlier);
       keyspaces = new RestoreKeyspaces(admin, source.definitions().keyspaces());
       survey = newSurvey();
       var input =
@@ -239,6 +242,7 @@ public final class RestoreJob {
         journal.begin(task);
       }
       try {
+        finisher.revoke(source.definitions().revokedKeys());
         if (verified.isEmpty()) {
           load(remaining, checksFirst);
         }
@@ -374,7 +378,6 @@ public final class RestoreJob {
 
     private OptionalInt finish() {
       progress.begin("finish", 1);
-      var finisher = new RestoreFinisher(cluster, journal.retries(), warnings::add);
       var definitions = source.definitions();
       int restored = 0;
       if (options.isWhole()) {
@@ -445,7 +448,8 @@ public final class RestoreJob {
   }
 
   /// Returns the restore to continue, or a new one whose commit ts is after the source's.
-  private RestoreTask identify(BackupSource source, @Nullable RestoreTask earlier) {
+  private RestoreTask identify(
+      BackupSource source, String givenTime, @Nullable RestoreTask earlier) {
     var origin = source.origin();
     var task =
         new RestoreTask(
@@ -454,12 +458,18 @@ public final class RestoreJob {
             source.timestamp(),
             HexFormat.of().formatHex(options.prefix().bytes()),
             Math.max(timestamp(), origin.newestTs() + 1),
-            origin.digest() ^ digest(options.onlyPrefix()));
+            origin.digest() ^ digest(options.onlyPrefix()),
+            givenTime);
     if (earlier != null && !earlier.isSameRestore(task)) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,
-          "the restore of %s is unfinished; repeat its command, or give it up with 'cairn restore abort'"
-              .formatted(earlier.describe()));
+          "the restore of %s is unfinished, and this command would restore other data; %s, or give it up with 'cairn restore abort'"
+              .formatted(
+                  earlier.describe(),
+                  earlier.restoredTs() == task.restoredTs()
+                          || earlier.restoredTs() == earlier.backupTs()
+                      ? "repeat its command"
+                      : "continue it with --to " + earlier.restoredTs()));
     }
     return earlier == null ? task : earlier;
   }

@@ -28,6 +28,7 @@ final class RestoreSurvey {
 
   private static final long SAMPLE_BYTES_MIN = 1 << 20;
   private static final int SAMPLES_MAX = 100_000;
+  private static final long SAMPLED_KEY_BYTES_MAX = 64 << 20;
 
   /// Pairs that expire later count as permanent, which bounds the number of checksums.
   private static final Duration EXPIRY_TRACKED = Duration.ofDays(30);
@@ -39,14 +40,15 @@ final class RestoreSurvey {
   private final long commitTs;
   private final int keyBytesMax;
   private final long trackedUntil;
-  private final long sampleBytes;
 
   /// By the start of the minute in which the pairs expire. Stores delete expired pairs at any time,
   /// so verification must be able to leave those out.
   private final NavigableMap<Long, PairChecksum> byExpiry = new TreeMap<>();
 
   private final Set<Key> heads = new TreeSet<>();
-  private final List<Key> samples = new ArrayList<>();
+  private List<Key> samples = new ArrayList<>();
+  private long sampleBytes;
+  private long sampledKeyBytes;
   private long keyCount;
   private long bytes;
 
@@ -83,10 +85,25 @@ final class RestoreSurvey {
     for (var pair : pairs) {
       bytes += pair.size();
       if (bytes / sampleBytes > samples.size()) {
-        samples.add(pair.key());
+        addSample(pair.key());
       }
     }
     return bytes - before;
+  }
+
+  /// Of long keys, it keeps fewer.
+  private synchronized void addSample(Key key) {
+    samples.add(key);
+    sampledKeyBytes += key.length();
+    if (sampledKeyBytes > SAMPLED_KEY_BYTES_MAX) {
+      var all = samples;
+      samples = new ArrayList<>();
+      for (int i = 1; i < all.size(); i += 2) {
+        samples.add(all.get(i));
+      }
+      sampleBytes *= 2;
+      sampledKeyBytes = samples.stream().mapToLong(Key::length).sum();
+    }
   }
 
   void checkLength(RestorePair pair) {

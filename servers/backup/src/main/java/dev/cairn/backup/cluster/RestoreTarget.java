@@ -20,6 +20,7 @@ import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.RegionLocation;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.net.txn.RequestSources;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
@@ -131,6 +132,13 @@ final class RestoreTarget {
       List<RestorePair> pairs, RawFormat format, long commitTs, boolean asFiles, long nowSeconds) {
     send(
         pairs, writeRequest(format, commitTs).setIngest(asFiles).setKeepLiveAt(nowSeconds).build());
+  }
+
+  /// Like [#write] as files, but the stores refuse a keyspace that is not enabled.
+  void ingest(List<RestorePair> pairs, RawFormat format, long commitTs) {
+    var template = writeRequest(format, commitTs).setIngest(true);
+    template.getContextBuilder().setRequestSource(RequestSources.INGESTION);
+    send(pairs, template.build());
   }
 
   /// Removes what [#write] has stored for these pairs. Throws like [#writeUnlessChanged].
@@ -303,7 +311,7 @@ final class RestoreTarget {
       }
       pairs = pairs.subList(0, count);
       store = context.getPeer().getStoreId();
-      var request = template.toBuilder().setContext(context);
+      var request = template.toBuilder().mergeContext(context.build());
       pairs.forEach(pair -> request.addRecords(pair.toProto()));
       return request.build();
     }

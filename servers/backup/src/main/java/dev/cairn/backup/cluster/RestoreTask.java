@@ -1,6 +1,8 @@
 package dev.cairn.backup.cluster;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import dev.cairn.base.bytes.Printable;
 import java.util.HexFormat;
 
@@ -14,13 +16,16 @@ import java.util.HexFormat;
 /// @param commitTs the timestamp at which transactional keys are written
 /// @param digest that of `BackupSource.Origin`, combined with the filter's. JSON omits a 0, as
 ///   earlier releases do not know the key.
+/// @param givenTime the `--to` of the first run, if its meaning changes with time; otherwise empty
 public record RestoreTask(
     long clusterId,
     long backupTs,
     long restoredTs,
     String prefix,
     long commitTs,
-    @JsonInclude(JsonInclude.Include.NON_DEFAULT) long digest) {
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) long digest,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+        String givenTime) {
   /// Whether `other` writes the same keys and values.
   boolean isSameRestore(RestoreTask other) {
     return equals(
@@ -30,7 +35,8 @@ public record RestoreTask(
             other.restoredTs,
             other.prefix,
             commitTs,
-            other.digest));
+            other.digest,
+            givenTime));
   }
 
   /// Names the restore in messages.

@@ -56,12 +56,12 @@ final class ScheduledLog {
     if (entry.filter(LogEntry::hasOwnFiles).isPresent() && hasSameKey) {
       progress.setOwnLogLocation(location);
       if (run.hasOtherEndpoint(task)) {
-        replace(task);
+        move(task);
       } else {
         maintain(task, entry.get());
       }
     } else if (location.equals(progress.getOwnLogLocation())) {
-      replace(task);
+      move(task);
     } else if (!hasSameKey) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,
@@ -132,6 +132,15 @@ final class ScheduledLog {
     }
   }
 
+  /// An old storage that fails must not leave the cluster without backups, and the next full backup
+  /// has what its log lacks.
+  private void move(LogTaskInfo task) {
+    var _ = ClusterStorageProbe.run(run.cluster(), run.storage());
+    var lack = new FinalLogFlush(run.cluster(), run.env().clock()).attempt(task);
+    restart(task);
+    lack.ifPresent(text -> run.lease().incident("in the former storage, " + text));
+  }
+
   private void replaceEnded(LogTaskInfo task) {
     replace(task);
     run.lease()
@@ -154,6 +163,10 @@ final class ScheduledLog {
     if (!task.getPaused()) {
       BackupScheduleClient.flushIfPossible(run.cluster(), run.env().clock());
     }
+    restart(task);
+  }
+
+  private void restart(LogTaskInfo task) {
     run.lease().check();
     var _ = admin.change(task.getStartTs(), Change.STOP);
     start();

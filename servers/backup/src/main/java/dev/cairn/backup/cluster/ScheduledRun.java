@@ -42,6 +42,7 @@ record ScheduledRun(
     var schedule = grant.getSchedule();
     var storage = new StorageConfig(schedule.getStorageUrl(), schedule.getKeyFile());
     try (var root = lease.guard(Storages.open(storage, env, lease.outageWait()))) {
+      ClusterStorageProbe.requireAccepted(cluster, storage);
       long history = grant.getProgress().getHistoryId();
       long id = history == 0 ? PdClient.await(cluster.pd().clusterId()) : history;
       var catalog = new ScheduleCatalog(root, id, LogIndexReader::fetchAll);

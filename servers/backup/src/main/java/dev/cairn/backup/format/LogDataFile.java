@@ -25,6 +25,11 @@ public final class LogDataFile {
     return RecordFile.write(log, "%s-from-%016x".formatted(namePrefix, firstTs), batches);
   }
 
+  /// False for a file of release 0.4 or earlier.
+  public static boolean isDated(FileRef file) {
+    return DATED_NAME.matcher(file.name()).matches();
+  }
+
   /// Whether all changes in the file are known to be after `ts`. Releases up to 0.4 did not date
   /// their files.
   public static boolean isAfter(FileRef file, long ts) {

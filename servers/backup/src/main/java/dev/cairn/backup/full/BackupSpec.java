@@ -43,17 +43,11 @@ public record BackupSpec(
     var parts = new ArrayList<KeyRange>();
     for (var range : ranges.subList(found >= 0 ? found : Math.max(0, -found - 2), ranges.size())) {
       if (range.overlaps(region)) {
-        parts.add(intersection(range, region));
+        parts.add(range.intersection(region));
       } else if (range.start().compareTo(region.start()) > 0) {
         break;
       }
     }
     return parts;
-  }
-
-  private static KeyRange intersection(KeyRange one, KeyRange other) {
-    return new KeyRange(
-        one.contains(other.start()) ? other.start() : one.start(),
-        !one.end().isEmpty() && other.contains(one.end()) ? one.end() : other.end());
   }
 }

@@ -8,6 +8,7 @@ import dev.cairn.backup.format.FullManifest.Segment;
 import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.format.ManifestPart;
 import dev.cairn.backup.format.RecordFile;
+import dev.cairn.backup.history.HistoryFile;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.backup.storage.StorageUnavailableException;
@@ -62,7 +63,15 @@ public final class BackupVerifier {
     attempt(
         problems,
         () -> {
-          var _ = JsonFile.read(storage, DefinitionsFile.NAME, DefinitionsFile.class);
+          var _ = JsonFile.read(storage, HistoryFile.OF_FULL, HistoryFile.class);
+        });
+    attempt(
+        problems,
+        () -> {
+          if (JsonFile.read(storage, DefinitionsFile.NAME, DefinitionsFile.class) == null
+              && HistoryFile.impliesDefinitions(storage)) {
+            problems.add(DefinitionsFile.NAME + " in " + storage.location() + " is missing");
+          }
         });
     Consumer<Segment> check = segment -> checkFiles(segment, problems, onFile);
     for (var part : intactParts) {

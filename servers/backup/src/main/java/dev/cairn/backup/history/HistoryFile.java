@@ -7,6 +7,7 @@ import dev.cairn.backup.storage.StrictStorage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import kvproto.cairnpb.ClaimRequest;
 import kvproto.cairnpb.ClaimResponse;
@@ -29,12 +30,35 @@ public record HistoryFile(long history, List<Claim> claims) {
 
   /// A damaged file counts as absent, since it holds no data that a restore needs.
   static Optional<HistoryFile> read(ExternalStorage storage, String name) {
+    return read(storage, name, _ -> {});
+  }
+
+  private static Optional<HistoryFile> read(
+      ExternalStorage storage, String name, Consumer<String> onDamage) {
     try {
       return Optional.ofNullable(
           JsonFile.read(new StrictStorage(storage), name, HistoryFile.class));
     } catch (StorageException _) {
+      onDamage.accept(name);
       return Optional.empty();
     }
+  }
+
+  /// Whether a full backup is of a release that always writes definitions.
+  public static boolean impliesDefinitions(ExternalStorage full) {
+    return read(full, OF_FULL).isPresent();
+  }
+
+  /// The id of a full backup's history, as a schedule's catalog has it.
+  public static long idOfFull(ExternalStorage full, long clusterId) {
+    return read(full, OF_FULL).map(HistoryFile::history).filter(id -> id != 0).orElse(clusterId);
+  }
+
+  /// Whether the file `name` exists and is damaged.
+  public static boolean isDamaged(ExternalStorage storage, String name) {
+    var damaged = new ArrayList<String>();
+    var _ = read(storage, name, damaged::add);
+    return !damaged.isEmpty();
   }
 
   /// Records the history of a full backup; call it before its first data file and before its
@@ -66,15 +90,22 @@ public record HistoryFile(long history, List<Claim> claims) {
     JsonFile.write(full, OF_FULL, new HistoryFile(response.getHistory().getId(), claims));
   }
 
-  /// Throws [StorageException] if the full backup and the log are of different histories.
-  public static void requireSame(ExternalStorage full, ExternalStorage log) {
-    var ofFull = read(full, OF_FULL);
-    var ofLog = read(log, OF_LOG);
+  /// Throws [StorageException] if the full backup and the log are of different histories. Returns a
+  /// warning if damage leaves that unknown.
+  public static Optional<String> requireSame(ExternalStorage full, ExternalStorage log) {
+    var damaged = new ArrayList<String>();
+    var ofFull = read(full, OF_FULL, damaged::add);
+    var ofLog = read(log, OF_LOG, damaged::add);
     if (ofFull.isPresent() && ofLog.isPresent() && !ofLog.get().continues(ofFull.get())) {
       throw new StorageException(
           "the full backup in %s and the log in %s are of different histories of the cluster, which was cloned, went back to a copy of its disks or had its PD recovered; use another full backup, or restore this one alone with `cairn restore full`"
               .formatted(full.location(), log.location()));
     }
+    return damaged.stream()
+        .findFirst()
+        .map(name ->
+            "the full backup and the log may be of different copies of the cluster, because %s is damaged"
+                .formatted(name));
   }
 
   /// A log cannot know the claims after its last flush, but does not restore those times either.

@@ -12,7 +12,7 @@ import java.util.Set;
 /// Keeps a session's checkpoints from passing a break in history whose effect the log lacks.
 ///
 /// Thread: the flush thread.
-final class BreakCheck {
+public final class BreakCheck {
   private final FlushWriter writer;
   private final long taskStartTs;
   private final Set<HistoryBreak> copied = new HashSet<>();
@@ -27,7 +27,7 @@ final class BreakCheck {
   ///
   /// @param breaks those after the task's checkpoint, listed after the content was frozen
   FlushWriter.Content apply(FlushWriter.Content content, List<HistoryBreak> breaks, long flushTs) {
-    var lacking = breaks.stream().filter(this::isLacking).toList();
+    var lacking = breaks.stream().filter(one -> isLacking(one, taskStartTs)).toList();
     copied.retainAll(lacking);
     for (var one : lacking) {
       if (!one.isPending() && !copied.contains(one)) {
@@ -45,7 +45,12 @@ final class BreakCheck {
             .toList());
   }
 
-  private boolean isLacking(HistoryBreak one) {
+  /// Whether the log of the task that started at `taskStartTs` cannot continue past a break.
+  public static boolean endsLog(HistoryBreak one, long taskStartTs) {
+    return isLacking(one, taskStartTs) && !one.isPending() && !isReproducible(one);
+  }
+
+  private static boolean isLacking(HistoryBreak one, long taskStartTs) {
     return switch (one.cause()) {
       case RANGE_DELETION, RANGE_DESTRUCTION -> one.loggedBy() != taskStartTs;
       case UNSAFE_RECOVERY -> true;
@@ -56,8 +61,12 @@ final class BreakCheck {
   }
 
   /// Nobody may use a destroyed range again, so it does not matter whether its store got that far.
+  private static boolean isReproducible(HistoryBreak one) {
+    return one.cause() == Cause.RANGE_DESTRUCTION && one.ending() != HistoryBreak.Ending.MERGED;
+  }
+
   private void reproduce(HistoryBreak one, long flushTs) {
-    if (one.cause() == Cause.RANGE_DESTRUCTION && one.ending() != HistoryBreak.Ending.MERGED) {
+    if (isReproducible(one)) {
       writer.write(new DestroyedRange(one.range(), one.endTs()), flushTs);
       return;
     }

@@ -36,12 +36,18 @@ final class InitialScan {
   private final LogTask task;
   private final long store;
   private long maxTs;
+  private boolean hasRawPairs;
 
   /// The files of a finished scan, which no manifest lists yet.
   ///
   /// @param maxTs at least every stamp and commit ts in them
   /// @param fromTs the checkpoint that the scan started from
-  record Result(FlushManifest.Image image, List<FileRef> files, long maxTs, long fromTs) {}
+  record Result(
+      FlushManifest.Image image,
+      List<FileRef> files,
+      long maxTs,
+      long fromTs,
+      boolean hasRawPairs) {}
 
   /// Unwinds a scan whose subscription was cancelled.
   private static final class Aborted extends RuntimeException {
@@ -87,6 +93,7 @@ final class InitialScan {
           format,
           record -> {
             checkActive.run();
+            hasRawPairs = true;
             writer.accept(record);
           });
       long importsAfter = BreakCheck.importsAfter(task.startTs(), range, breaks);
@@ -110,7 +117,7 @@ final class InitialScan {
           "the GC safe point has passed the log backup checkpoint " + task.checkpoint());
     }
     var image = new FlushManifest.Image(range, start.position(), stamp);
-    return Optional.of(new Result(image, writer.finish(), maxTs, task.checkpoint()));
+    return Optional.of(new Result(image, writer.finish(), maxTs, task.checkpoint(), hasRawPairs));
   }
 
   private void scanVersions(

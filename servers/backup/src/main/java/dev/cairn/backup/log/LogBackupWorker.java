@@ -54,6 +54,7 @@ public final class LogBackupWorker implements AutoCloseable {
   // Thread: the loop.
   private long taskStartTs;
   private List<RegionCheckpoint> unreported = List.of();
+  private RawGapReport raw = RawGapReport.NONE;
   private String fatalError = "";
 
   /// What the worker uses.
@@ -98,6 +99,7 @@ public final class LogBackupWorker implements AutoCloseable {
 
   private CompletableFuture<Optional<LogTask>> sendHeartbeat() {
     var sent = unreported;
+    var sentRaw = raw;
     var fatal = fatalError;
     var running = session;
     var error = running == null ? fatal : running.error();
@@ -106,6 +108,7 @@ public final class LogBackupWorker implements AutoCloseable {
             deps.store().id(),
             taskStartTs,
             FlushWriter.byRange(sent),
+            sentRaw,
             error,
             !fatal.isEmpty(),
             running != null && running.hasWritten(),
@@ -116,6 +119,9 @@ public final class LogBackupWorker implements AutoCloseable {
             task -> {
               if (unreported.equals(sent)) {
                 unreported = List.of();
+              }
+              if (raw.equals(sentRaw)) {
+                raw = raw.withoutGap();
               }
               if (!fatal.isEmpty()) {
                 fatalError = "";
@@ -132,6 +138,7 @@ public final class LogBackupWorker implements AutoCloseable {
       endSession(ReleasedMessages.LOG_TASK_STOPPED, true);
       taskStartTs = task == null ? 0 : task.startTs();
       unreported = List.of();
+      raw = RawGapReport.NONE;
       fatalError = "";
     }
     var running = session;
@@ -204,6 +211,7 @@ public final class LogBackupWorker implements AutoCloseable {
       deletions.onFlushed(content.changes());
       checkpoints = List.copyOf(content.checkpoints());
       unreported = checkpoints;
+      raw = raw.plus(content);
       flushListener.accept(checkpoints);
       return heartbeats.request();
     }

@@ -15,6 +15,7 @@ public record LogReport(
     long store,
     long taskStartTs,
     List<FlushManifest.Checkpoint> checkpoints,
+    RawGapReport raw,
     String error,
     boolean fatal,
     boolean writing,

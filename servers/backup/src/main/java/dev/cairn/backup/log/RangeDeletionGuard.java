@@ -56,7 +56,8 @@ public final class RangeDeletionGuard implements ForwardingKv {
         error -> listener.accept(new WriteOutcome.Refused(error)));
   }
 
-  /// The same for `destroy`, which bypasses Raft. An event in the log replaces the second flush.
+  /// The same for `destroy`, which is not an ordinary write. An event in the log replaces the
+  /// second flush.
   public void destroyRange(
       KeyRange range,
       BiConsumer<KeyRange, Consumer<@Nullable RegionError>> destroy,

@@ -10,6 +10,7 @@ import dev.cairn.base.error.Invariant;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.mvcc.record.StoredKeys;
+import dev.cairn.net.revocation.RevokedKeys;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -215,7 +216,8 @@ public final class BrSource implements BackupSource {
 
   @Override
   public RestoredDefinitions definitions() {
-    return new RestoredDefinitions(false, List.of(), 0, List.of(), List.of(), List.of());
+    return new RestoredDefinitions(
+        false, List.of(), 0, List.of(), RevokedKeys.NONE, List.of(), List.of());
   }
 
   @Override

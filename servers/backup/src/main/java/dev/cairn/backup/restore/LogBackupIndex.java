@@ -6,6 +6,7 @@ import dev.cairn.backup.format.DestroyedRange;
 import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.format.LogBreak;
+import dev.cairn.backup.format.LogDataFile;
 import dev.cairn.backup.format.LogEvents;
 import dev.cairn.backup.format.LogHeader;
 import dev.cairn.backup.format.LogInventory;
@@ -328,6 +329,14 @@ public final class LogBackupIndex {
     return Timestamps.MAX;
   }
 
+  /// Whether the log may have a change of data after `ts`.
+  public boolean mayHaveChangesAfter(long ts) {
+    return flushes.stream()
+            .anyMatch(flush ->
+                !endsBy(flush, ts) && !(flush.files().isEmpty() && flush.images().isEmpty()))
+        || inventories.destroyed().anyMatch(range -> Timestamps.isAfter(range.ts(), ts));
+  }
+
   /// The timestamp up to which the whole key space was flushed, regardless of [#gaps].
   public long checkpoint() {
     return checkpointBefore(Timestamps.MAX);
@@ -363,6 +372,16 @@ public final class LogBackupIndex {
         .map(flush ->
             "cannot tell whether the log has lost a store's last manifest or a file under log/definitions or log/destroyed, because no file under %s covers %s. Releases 0.2 and 0.3 write none, and 0.2 records neither definitions nor destroyed ranges"
                 .formatted(LogInventory.DIRECTORY, flush.objectName()));
+  }
+
+  /// The last flush whose inventory is certainly lost, since a release that writes inventories has
+  /// written it. The later flushes of its session may be lost with it.
+  Optional<FlushManifest> lastFlushWithLostInventory() {
+    return flushes.reversed().stream()
+        .filter(flush -> !inventories.covers(flush) && !inventories.isNextAfterOne(flush))
+        .filter(flush -> flush.files().stream().anyMatch(LogDataFile::isDated))
+        .filter(flush -> !endsBy(flush, header.truncatedTs()))
+        .findFirst();
   }
 
   /// The files of definitions that are lost although the log was not truncated that far.

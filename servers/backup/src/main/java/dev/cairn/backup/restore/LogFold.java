@@ -4,6 +4,7 @@ import dev.cairn.backup.format.BackupRecord;
 import dev.cairn.backup.format.DamagedKeys;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.Position;
+import dev.cairn.backup.history.HistoryFile;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.tso.Timestamps;
@@ -55,6 +56,7 @@ final class LogFold {
       RestoreSource.Point point,
       Engine scratch,
       long partBytes) {
+    var unknownHistory = HistoryFile.requireSame(full.storage(), log.log());
     long ts = point.ts();
     var manifest = full.manifest();
     // The latest state may have raw data and deletions from after its timestamp.
@@ -63,6 +65,7 @@ final class LogFold {
             .startingAt(point.isLatest() ? manifest.backupTs() : manifest.earliestPoint());
     window.require(ts);
     var fold = new LogFold(full, index, point, scratch);
+    unknownHistory.ifPresent(fold::notePossibleLoss);
     for (var flush : index.flushes()) {
       if (Timestamps.isAfter(flush.maxTs(), manifest.backupTs())) {
         flush.images().forEach(fold.rules::addImage);
@@ -110,7 +113,10 @@ final class LogFold {
           .min()
           .ifPresent(fold::noteDestroyedCommits);
     }
-    index.undetectableLoss(manifest.backupTs(), ts).ifPresent(fold.warnings::add);
+    boolean mayEndEarly = point.isLatest() && index.lastFlushWithLostInventory().isPresent();
+    index
+        .undetectableLoss(manifest.backupTs(), ts)
+        .ifPresent(mayEndEarly ? fold::notePossibleLoss : fold.warnings::add);
     window.describeBreak().ifPresent(fold.warnings::add);
     return fold;
   }

@@ -4,6 +4,7 @@ import com.google.common.collect.Streams;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.LogEvents;
 import dev.cairn.backup.format.LogInventory;
+import dev.cairn.backup.history.HistoryFile;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.base.tso.Timestamps;
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.stream.Stream;
 /// What a log backup lacks, apart from damage in its data files.
 ///
 /// @param window that of a full backup from the log's first time, according to the manifests
-/// @param missingFiles the data files and the files of definitions that are lost
+/// @param missingFiles the data files, files of definitions and inventories that are lost
 /// @param damagedFiles the manifests, inventories and files of definitions that are damaged
 /// @param warnings about losses that would not show
 public record LogInspection(
@@ -32,12 +33,18 @@ public record LogInspection(
     var definitions =
         index.lostDefinitions(LogEvents.DEFINITIONS.list(log)).stream()
             .map(lost -> LogEvents.DEFINITIONS.name(lost.ts()));
+    var inventory =
+        index.lastFlushWithLostInventory().stream()
+            .filter(_ -> index.damagedFiles().isEmpty())
+            .map(flush -> LogInventory.DIRECTORY + flush.store() + "/*");
+    var history = Stream.of(HistoryFile.OF_LOG).filter(name -> HistoryFile.isDamaged(log, name));
     var window = RestoreWindow.of(index);
     return new LogInspection(
         window,
-        Stream.concat(data, definitions).distinct().toList(),
-        Stream.concat(
+        Streams.concat(data, definitions, inventory).distinct().toList(),
+        Streams.concat(
                 index.damagedFiles().stream(),
+                history,
                 damagedDefinitions(log, index).map(LogEvents.DEFINITIONS::name))
             .toList(),
         index.undetectableLoss(window.from(), window.to()).stream().toList());

@@ -3,11 +3,11 @@ package dev.cairn.backup.restore;
 import dev.cairn.backup.format.BackupRecord;
 import dev.cairn.backup.format.FileRef;
 import dev.cairn.backup.format.FullManifest;
-import dev.cairn.backup.history.HistoryFile;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.net.revocation.RevokedKeys;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -115,12 +115,16 @@ public final class RestoreSource implements BackupSource {
       Point point,
       Engine scratch,
       long partBytes) {
-    HistoryFile.requireSame(reader.storage(), log.log());
     var fold = LogFold.of(reader, log, index, point, scratch, partBytes);
     long lastTs = point.isLatest() ? Timestamps.max(point.ts(), fold.rawGapsEndTs()) : point.ts();
     var definitions =
         RestoredDefinitions.at(lastTs, reader.storage(), reader.manifest(), log.log(), index);
     return new RestoreSource(reader, point.ts(), fold, fold.parts(), definitions);
+  }
+
+  /// The same state, with keys that were revoked according to later backups.
+  public RestoreSource withRevoked(RevokedKeys more) {
+    return new RestoreSource(full, timestamp, fold, parts, definitions.withRevoked(more));
   }
 
   @Override
@@ -157,9 +161,7 @@ public final class RestoreSource implements BackupSource {
   @Override
   public List<String> warnings() {
     var warnings = new ArrayList<>(dataWarnings());
-    if (fold != null) {
-      warnings.addAll(definitions.warnings());
-    }
+    warnings.addAll(definitions.warnings());
     return warnings;
   }
 

@@ -8,9 +8,11 @@ import dev.cairn.backup.format.FullManifest.Keyspace;
 import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.format.LogEvents;
 import dev.cairn.backup.format.LogInventory;
+import dev.cairn.backup.history.HistoryFile;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.net.revocation.RevokedKeys;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param isRecorded false for a backup of a release that recorded only keyspaces
 /// @param keyspaceIdFloor the source has used or skipped the ids below it, if only later
+/// @param revokedKeys also those that were revoked after the restored time
 /// @param uncertain the names of those that changed at about the restored time
 /// @param warnings about lost files, in which they may have changed
 public record RestoredDefinitions(
@@ -30,10 +33,25 @@ public record RestoredDefinitions(
     List<Keyspace> keyspaces,
     int keyspaceIdFloor,
     List<Item> items,
+    RevokedKeys revokedKeys,
     List<String> uncertain,
     List<String> warnings) {
   static RestoredDefinitions ofFull(ExternalStorage full, FullManifest manifest) {
-    return combine(manifest, readFull(full), null, 0, List.of());
+    var file = readFull(full);
+    return combine(manifest, file, null, 0, lossOfFull(full, file));
+  }
+
+  private static List<String> lossOfFull(ExternalStorage full, @Nullable DefinitionsFile file) {
+    return file == null && HistoryFile.impliesDefinitions(full)
+        ? List.of(
+            "the definitions, such as quotas and revoked keys, are lost, because %s in %s is missing"
+                .formatted(DefinitionsFile.NAME, full.location()))
+        : List.of();
+  }
+
+  RestoredDefinitions withRevoked(RevokedKeys more) {
+    return new RestoredDefinitions(
+        isRecorded, keyspaces, keyspaceIdFloor, items, revokedKeys.with(more), uncertain, warnings);
   }
 
   /// The last definitions up to `ts`. If the next change may have come before `ts`, what it added
@@ -66,11 +84,12 @@ public record RestoredDefinitions(
                         RestoreWindow.describe(Timestamps.max(knownTs, lost.sinceTs())),
                         LogEvents.DEFINITIONS.name(lost.ts())));
     return combine(
-        manifest,
-        before,
-        after != null && Timestamps.isBefore(after.sinceTs(), ts) ? after : null,
-        KeyspaceHistory.lastIdFloor(log, times.tailSet(ts, false)),
-        warnings.stream().toList());
+            manifest,
+            before,
+            after != null && Timestamps.isBefore(after.sinceTs(), ts) ? after : null,
+            KeyspaceHistory.lastIdFloor(log, times.tailSet(ts, false)),
+            warnings.stream().toList())
+        .withRevoked(BackedUpRevocations.ofLog(log));
   }
 
   /// Removes the damaged files at the start of `times`, if an inventory reports them as lost or the
@@ -117,11 +136,14 @@ public record RestoredDefinitions(
             : manifest.keyspaces(),
         Math.max(laterIdFloor, before == null ? 0 : KeyspaceHistory.idFloor(before)),
         List.copyOf(items.values()),
+        BackedUpRevocations.of(before),
         List.copyOf(uncertain),
         warnings);
   }
 
   private static List<Item> otherItems(DefinitionsFile file) {
-    return file.items().stream().filter(item -> !KeyspaceHistory.isIdFloor(item)).toList();
+    return file.items().stream()
+        .filter(item -> !KeyspaceHistory.isIdFloor(item) && !BackedUpRevocations.isRevocation(item))
+        .toList();
   }
 }

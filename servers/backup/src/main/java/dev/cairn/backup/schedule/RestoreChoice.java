@@ -68,6 +68,21 @@ public record RestoreChoice(
     }
   }
 
+  /// The same, for a request whose `clusterId` is the current history of a running cluster; see
+  /// [ScheduleHistories#chooseOwn].
+  public static RestoreChoice ofOwnHistory(
+      Request request,
+      Function<StorageConfig, ExternalStorage> opener,
+      Function<ExternalStorage, LogBackupIndex> indexReader) {
+    try (var root = opener.apply(request.storage())) {
+      var history =
+          new ScheduleHistories(root, request.storage(), opener)
+              .chooseOwn(request.clusterId(), request.ts().orElse(Long.MAX_VALUE));
+      var contents = new ScheduleCatalog(root, history.id()).read();
+      return new Search(request, contents, opener, indexReader).run();
+    }
+  }
+
   private static List<FullEntry> good(ScheduleCatalog.Contents contents) {
     return contents.backups().stream()
         .filter(backup -> backup.state() == Retention.State.GOOD)

@@ -14,6 +14,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.tso.Timestamps;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import kvproto.cairnpb.BackupHistoryRecord;
@@ -50,6 +51,10 @@ public record ScheduleHistories(
 
     boolean isInLineWith(History other) {
       return id == other.id || follows(other) || other.follows(this);
+    }
+
+    boolean hasBackupBy(long ts) {
+      return good.stream().anyMatch(backup -> backup.earliestPoint() <= ts);
     }
 
     String describe() {
@@ -101,7 +106,7 @@ public record ScheduleHistories(
     var candidates = all.stream().filter(one -> named.map(one::isInLineWith).orElse(true)).toList();
     var chosen =
         candidates.stream()
-            .filter(one -> one.good().stream().anyMatch(backup -> backup.earliestPoint() <= ts))
+            .filter(one -> one.hasBackupBy(ts))
             .reduce((one, other) -> other.follows(one) ? other : one)
             .or(() -> candidates.stream().reduce((one, other) -> other.follows(one) ? one : other))
             .filter(one -> candidates.stream().allMatch(one::isInLineWith))
@@ -125,6 +130,45 @@ public record ScheduleHistories(
             : List.of(
                 "this restores the history %s, not %s"
                     .formatted(chosen.describe(), describe(others))));
+  }
+
+  /// Chooses for a cluster whose history is `current`: that one, or for an earlier time the last of
+  /// those that it follows.
+  public Choice chooseOwn(long current, long ts) {
+    var own = read(current);
+    var earlier =
+        own.hasBackupBy(ts)
+            ? List.<History>of()
+            : own.origin().earlier().stream()
+                .map(seen -> read(seen.catalog()))
+                .filter(own::follows)
+                .toList();
+    var chosen =
+        earlier.stream()
+            .filter(one -> one.hasBackupBy(ts))
+            .reduce((one, other) -> other.follows(one) ? other : one)
+            .filter(one -> earlier.stream().allMatch(one::isInLineWith))
+            .orElse(own);
+    var others =
+        chosen.hasBackupBy(ts)
+            ? List.<History>of()
+            : ScheduleCatalog.clusters(root).stream()
+                .map(this::read)
+                .filter(one -> one.hasBackupBy(ts))
+                .toList();
+    if (!others.isEmpty()) {
+      throw new StorageException(
+          "the cluster's own history has no backup from that time in %s, and those of %s may be of another cluster or copy; `cairn restore point --cluster-id` reads any history"
+              .formatted(root.location(), describe(others)));
+    }
+    return new Choice(chosen.id(), false, List.of());
+  }
+
+  /// The ids of the clusters that have catalogs here.
+  public Set<Long> clusterIds() {
+    return ScheduleCatalog.clusters(root).stream()
+        .map(id -> origin(id).clusterId())
+        .collect(Collectors.toSet());
   }
 
   private static String describe(List<History> histories) {

@@ -26,7 +26,7 @@ import javax.crypto.spec.SecretKeySpec;
 /// `keyId` is the start of the HMAC-SHA256 of `cairn backup key id` under the key. The checksum
 /// covers `version` to `nonce`, which tells a damaged header from a wrong key. The associated data
 /// is the header followed by the object's name, so one object cannot stand in for another.
-final class BackupCipher {
+public final class BackupCipher {
   private static final byte[] MAGIC = "CAIRNENC".getBytes(US_ASCII);
   private static final byte VERSION = 1;
   private static final int KEY_ID_BYTES = 8;
@@ -59,7 +59,7 @@ final class BackupCipher {
   }
 
   /// Reads a key of 64 hexadecimal digits, which may be surrounded by white space.
-  static BackupCipher load(Path keyFile, Disk disk) {
+  public static BackupCipher load(Path keyFile, Disk disk) {
     var content = ByteBuffer.allocate(KEY_FILE_BYTES_MAX + 1);
     int length;
     try (var file = disk.openForRead(keyFile)) {
@@ -78,12 +78,12 @@ final class BackupCipher {
     return new BackupCipher(HexFormat.of().parseHex(digits), keyFile);
   }
 
-  static boolean isEncrypted(byte[] object) {
+  public static boolean isEncrypted(byte[] object) {
     return object.length >= MAGIC.length
         && Arrays.equals(object, 0, MAGIC.length, MAGIC, 0, MAGIC.length);
   }
 
-  byte[] encrypt(String name, byte[] data) {
+  public byte[] encrypt(String name, byte[] data) {
     byte[] nonce = new byte[NONCE_BYTES];
     nonces.nextBytes(nonce);
     byte[] object = new byte[HEADER_BYTES + data.length + TAG_BYTES];
@@ -98,7 +98,7 @@ final class BackupCipher {
   }
 
   /// `where` names the object in errors.
-  byte[] decrypt(String name, byte[] object, String where) {
+  public byte[] decrypt(String name, byte[] object, String where) {
     checkHeader(object, where);
     try {
       return cipher(Cipher.DECRYPT_MODE, name, object)

@@ -1,6 +1,8 @@
 package dev.cairn.backup.storage;
 
 import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Where a backup is stored and how it is encrypted.
 ///
@@ -73,6 +75,14 @@ public record StorageConfig(String url, String keyFile) {
   /// Whether it has a key file, or asks S3 for server-side encryption. The URL need not be valid.
   public boolean isEncrypted() {
     return !keyFile.isEmpty() || query().matches("(?s).*[?&]sse=[^&].*");
+  }
+
+  /// The parameters for server-side encryption, in one spelling; empty without any.
+  public String serverSideEncryption() {
+    return Stream.of(query().split("[?&]"))
+        .filter(parameter -> parameter.startsWith("sse"))
+        .sorted()
+        .collect(Collectors.joining("&"));
   }
 
   /// With its `?`, or empty.

@@ -18,6 +18,7 @@ import dev.cairn.backup.full.ManifestBuilder;
 import dev.cairn.backup.full.ProgressFile;
 import dev.cairn.backup.restore.RestoreSource;
 import dev.cairn.backup.storage.MemoryStorage;
+import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.ColumnFamily;
@@ -113,6 +114,22 @@ final class ManifestPartsTest {
     assertThat(records.stream().map(record -> ((BackupRecord.Raw) record).key()))
         .containsExactlyElementsOf(
             IntStream.range(0, SEGMENTS).mapToObj(ManifestPartsTest::key).toList());
+  }
+
+  @Test
+  void anUnfinishedBackupKnowsItsServerSideEncryptionAndAFinishedOneHasNoFileForIt() {
+    var sse =
+        new StorageConfig("s3://bucket/a?sse-kms-key-id=1&region=r&sse=aws:kms", "")
+            .serverSideEncryption();
+    assertThat(location.hasServerSideEncryption(sse)).isFalse();
+    location.recordServerSideEncryption(sse);
+    cover();
+    resume(200);
+
+    assertThat(location.hasServerSideEncryption("sse-kms-key-id=1&sse=aws:kms")).isTrue();
+    assertThat(location.hasServerSideEncryption("sse=aws:kms")).isFalse();
+    assertThat(location.hasServerSideEncryption("")).isFalse();
+    assertFinishesIntact();
   }
 
   @Test

@@ -35,13 +35,15 @@ final class IncompleteLogTest {
 
   /// A gap in `range` from ts 120 to 150.
   private void rescan(KeyRange range, long index, BackupRecord... pairs) {
-    backup.flush(1, 120);
-    backup.publish(
-        2,
-        160,
-        List.of(backup.dataFile(2, 150, List.of(scan(index, 150, pairs)))),
-        List.of(new FlushManifest.Image(range, Position.ofSnapshot(1, index), 150)),
-        List.of(new FlushManifest.Checkpoint(KeyRange.ALL, 160)));
+    backup.inventory(100, backup.flush(1, 120));
+    var scanned =
+        backup.publish(
+            2,
+            160,
+            List.of(backup.dataFile(2, 150, List.of(scan(index, 150, pairs)))),
+            List.of(new FlushManifest.Image(range, Position.ofSnapshot(1, index), 150)),
+            List.of(new FlushManifest.Checkpoint(KeyRange.ALL, 160)));
+    backup.inventory(130, scanned);
   }
 
   @Test

@@ -78,6 +78,23 @@ final class ScheduleHistoriesTest {
     assertMustBeNamed();
   }
 
+  @Test
+  void aClusterReadsOnlyItsOwnHistoryAndThoseThatItFollows() {
+    backUp(CLUSTER, 10);
+    begin(9, false);
+    backUp(9, 20);
+    begin(3, true);
+    backUp(3, 30);
+
+    assertThat(histories.chooseOwn(9, 15).id()).isEqualTo(CLUSTER);
+    assertThat(histories.chooseOwn(9, 35).id()).isEqualTo(9);
+    assertThat(histories.chooseOwn(CLUSTER, 35).id()).isEqualTo(CLUSTER);
+    assertThat(histories.chooseOwn(3, 35).id()).isEqualTo(3);
+    assertThatThrownBy(() -> histories.chooseOwn(3, 25)).hasMessageContaining("own history");
+    backUp(CLUSTER, 40);
+    assertThatThrownBy(() -> histories.chooseOwn(9, 15)).hasMessageContaining("own history");
+  }
+
   private void assertMustBeNamed() {
     assertThatThrownBy(() -> histories.choose(0, LATEST))
         .hasMessageContainingAll("--cluster-id", "because of a test");

@@ -4,6 +4,7 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /// Traffic per second by key range and time.
@@ -12,9 +13,17 @@ import java.util.List;
 /// @param keys the edges of the rows; the first and the last are empty
 /// @param regions the number of Regions in each row now
 /// @param columns the rows' rates in each column; an empty list where nothing was recorded
+/// @param joined for each column, the rows that were one Region then, and must be shown as one
 public record HeatMap(
-    List<Long> times, List<Key> keys, List<Integer> regions, List<List<Flow>> columns) {
+    List<Long> times,
+    List<Key> keys,
+    List<Integer> regions,
+    List<List<Flow>> columns,
+    List<List<Rows>> joined) {
   private static final double MILLIS_PER_SECOND = 1000;
+
+  /// Consecutive rows, including `last`.
+  public record Rows(int first, int last) {}
 
   /// The heat map for the `window` before `now`, at the finest resolution that is kept so long.
   public static HeatMap of(History history, PlacementDriver driver, long now, Duration window) {
@@ -34,12 +43,14 @@ public record HeatMap(
       times.add(first + i * step);
       columns.add(List.of());
     }
+    var joined = new ArrayList<>(Collections.nCopies(count, List.<Rows>of()));
     for (var column : recorded) {
+      int index = (int) ((column.time() - first) / step);
+      joined.set(index, rows.joined(column));
       double perSecond = MILLIS_PER_SECOND / column.recordedMillis();
       columns.set(
-          (int) ((column.time() - first) / step),
-          rows.distribute(column).stream().map(flow -> flow.times(perSecond)).toList());
+          index, rows.distribute(column).stream().map(flow -> flow.times(perSecond)).toList());
     }
-    return new HeatMap(times, rows.edges(), rows.regions(), columns);
+    return new HeatMap(times, rows.edges(), rows.regions(), columns, joined);
   }
 }

@@ -81,16 +81,15 @@ final class HeatRows {
   }
 
   /// The column's traffic by row. A range that covers several rows, such as a Region that has since
-  /// split, is divided equally among their Regions.
+  /// split, is divided equally among their Regions; see [#joined].
   List<Flow> distribute(HeatColumn column) {
     var sums = new Flow[rows.size()];
     Arrays.fill(sums, Flow.NONE);
-    // A row that is exactly one of the listed Regions has no part in the cell around it.
+    // A row that lies in one of the listed Regions has no part in the cell around it.
     var exact = new BitSet();
     for (var span : column.busiest()) {
-      int row = rows.first(span.range());
-      if (rows.range(row).equals(span.range())) {
-        exact.set(row);
+      if (isWholeRows(span)) {
+        overlapping(span).forEach(exact::set);
       }
       divide(span, overlapping(span).toArray(), sums);
     }
@@ -99,6 +98,29 @@ final class HeatRows {
       divide(span, others.length > 0 ? others : overlapping(span).toArray(), sums);
     }
     return List.of(sums);
+  }
+
+  /// The runs of rows that were one listed Region in this column. Only their sum was measured.
+  List<HeatMap.Rows> joined(HeatColumn column) {
+    var joinedToNext = new BitSet();
+    for (var span : column.busiest()) {
+      if (isWholeRows(span)) {
+        joinedToNext.set(rows.first(span.range()), rows.last(span.range()));
+      }
+    }
+    var runs = new ArrayList<HeatMap.Rows>();
+    for (int first = joinedToNext.nextSetBit(0); first >= 0; ) {
+      int last = joinedToNext.nextClearBit(first);
+      runs.add(new HeatMap.Rows(first, last));
+      first = joinedToNext.nextSetBit(last);
+    }
+    return runs;
+  }
+
+  private boolean isWholeRows(Span span) {
+    var range = span.range();
+    return rows.range(rows.first(range)).start().equals(range.start())
+        && rows.range(rows.last(range)).end().equals(range.end());
   }
 
   private IntStream overlapping(Span span) {

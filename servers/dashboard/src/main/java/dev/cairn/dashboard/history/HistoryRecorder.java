@@ -8,6 +8,7 @@ import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,11 +26,14 @@ public final class HistoryRecorder {
 
   private static final int SPLITS_MAX = 1_024;
 
+  /// By then, a store heartbeat has reported the traffic from before a split.
+  private static final long SPLIT_MILLIS = Duration.ofSeconds(5).toMillis();
+
   /// The most heap that the recorder's bookkeeping takes besides the open heat columns.
   static final long TRACKING_BYTES_MAX =
       EarlyFlows.HEAP_BYTES_MAX
           + RecoveryRecorder.HEAP_BYTES_MAX
-          + (long) SPLITS_MAX * HeatColumn.SPAN_BYTES_MAX;
+          + 2L * SPLITS_MAX * HeatColumn.SPAN_BYTES_MAX;
 
   /// A larger step of the wall clock, in either direction, restarts the rate recorders.
   private static final long CLOCK_STEP_MILLIS = Duration.ofSeconds(2).toMillis();
@@ -53,6 +57,11 @@ public final class HistoryRecorder {
   // Guarded by this object's lock.
   private List<Report> queued = new ArrayList<>();
   private final SequencedMap<Long, KeyRange> rangesBeforeSplit = new LinkedHashMap<>();
+
+  private final Map<Long, Split> recentSplits = new HashMap<>();
+
+  /// @param range that of the Region before it split
+  private record Split(long time, KeyRange range) {}
 
   private sealed interface Report {}
 
@@ -105,10 +114,22 @@ public final class HistoryRecorder {
   }
 
   private synchronized void keepRangeBeforeSplit(RegionInfo parent) {
-    rangesBeforeSplit.putIfAbsent(parent.id(), HeatColumn.cut(parent.region().range()));
+    var range = HeatColumn.cut(parent.region().range());
+    rangesBeforeSplit.putIfAbsent(parent.id(), range);
     if (rangesBeforeSplit.size() > SPLITS_MAX) {
       rangesBeforeSplit.pollFirstEntry();
     }
+    long now = clock.wallMillis();
+    recentSplits.values().removeIf(split -> now - split.time() > SPLIT_MILLIS);
+    if (recentSplits.size() < SPLITS_MAX) {
+      recentSplits.putIfAbsent(parent.id(), new Split(now, range));
+    }
+  }
+
+  /// The range that got the traffic which a store reports for `region` since the time `from`.
+  private synchronized KeyRange rangeSince(RegionInfo region, long from) {
+    var split = recentSplits.get(region.id());
+    return split != null && split.time() >= from ? split.range() : region.region().range();
   }
 
   /// Records an accepted Region heartbeat whose traffic covers `period`.
@@ -208,7 +229,7 @@ public final class HistoryRecorder {
           var region = driver.region(id);
           var leader = new EarlyFlows.Leader(id, report.store());
           if (region != null && earlyFlows.tryAdd(leader, flow, report.time())) {
-            heat.record(region.region().range(), flow, interval);
+            heat.record(rangeSince(region, interval.from()), flow, interval);
           }
         });
   }
@@ -222,6 +243,6 @@ public final class HistoryRecorder {
   }
 
   private synchronized int splitCount() {
-    return rangesBeforeSplit.size();
+    return rangesBeforeSplit.size() + recentSplits.size();
   }
 }

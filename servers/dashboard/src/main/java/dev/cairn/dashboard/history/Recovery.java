@@ -1,6 +1,7 @@
 package dev.cairn.dashboard.history;
 
-/// A Region that a failed or evicted store led, and how it got its next leader.
+/// A Region that lost its leader or its majority with a failed or evicted store, and how it got its
+/// next leader.
 ///
 /// @param time the last moment at which PD knew that the store was in order: its last heartbeat
 ///   before a failure, or the last check before an eviction

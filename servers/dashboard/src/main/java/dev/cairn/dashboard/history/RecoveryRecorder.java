@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /// Follows the Regions of a failed or evicted store until they have another leader. Most have one
@@ -79,6 +80,31 @@ final class RecoveryRecorder {
             new Recovery(since, won.region(), store, won.to(), cause, State.RECOVERED, won.time()))
         .forEach(this::put);
     return omitted + Math.max(0, elected.size() - room);
+  }
+
+  /// Starts a recovery for each Region whose leader is on a working store, but has lost its
+  /// majority at time `since`. Returns the number of Regions that were left out.
+  int startWithoutQuorum(LongPredicate hasFailed, long since) {
+    int started = 0;
+    int omitted = 0;
+    for (var info : driver.allRegions()) {
+      var leader = info.leader();
+      if (leader == null
+          || hasFailed.test(leader.store())
+          || info.region().hasQuorumWithout(hasFailed)
+          || openByRegion.containsKey(info.id())) {
+        continue;
+      }
+      if (started < PER_CAUSE_MAX && openByRegion.size() < OPEN_MAX) {
+        put(
+            new Recovery(
+                since, info.id(), leader.store(), 0, Cause.STORE_FAILURE, State.NO_QUORUM, 0));
+        started++;
+      } else {
+        omitted++;
+      }
+    }
+    return omitted;
   }
 
   /// Removes and returns each Region's first election after `store` led it.

@@ -85,14 +85,27 @@ final class StoreEventRecorder {
     }
   }
 
-  /// Whether the recovery's store is still failed or evicted.
+  /// Whether the recovery's store is still failed or evicted, or its Region lacks a majority.
   boolean causeLasts(Recovery recovery) {
     var known = stores.get(recovery.from());
+    var region = driver.region(recovery.region());
     return known != null
         && switch (recovery.cause()) {
-          case STORE_FAILURE -> known.failed || now - known.restartTime < RESTART_MILLIS;
+          case STORE_FAILURE ->
+              isOut(recovery.from())
+                  || (region != null && !region.region().hasQuorumWithout(this::isOut));
           case EVICTION -> !known.evictions.isEmpty();
         };
+  }
+
+  private boolean isOut(long store) {
+    var known = stores.get(store);
+    return known != null && (known.failed || now - known.restartTime < RESTART_MILLIS);
+  }
+
+  private boolean hasFailed(long store) {
+    var known = stores.get(store);
+    return known != null && known.failed;
   }
 
   private void checkState(StoreInfo store, Known known) {
@@ -140,7 +153,9 @@ final class StoreEventRecorder {
     boolean failed = offline || (isSilent && !store.isInPlannedStop());
     if (failed && !known.failed) {
       known.failed = true;
-      int omitted = recoveries.start(store.id(), Cause.STORE_FAILURE, now - silentMillis);
+      int omitted =
+          recoveries.start(store.id(), Cause.STORE_FAILURE, now - silentMillis)
+              + recoveries.startWithoutQuorum(this::hasFailed, now - silentMillis);
       var text =
           store.heartbeatSeen()
               ? "failed: %sits last heartbeat was %d s ago"

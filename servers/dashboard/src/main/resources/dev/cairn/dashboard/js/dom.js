@@ -84,9 +84,16 @@ function patchChildren(parent, wanted) {
   for (const leftovers of unused.values()) leftovers.forEach((node) => node.remove());
   let next = parent.firstChild;
   for (const node of nodes) {
-    if (node === next) next = next.nextSibling;
+    // Moving an element ends a selection in it, so its siblings move instead.
+    const stays = node === next || (node.parentNode === parent && isSelected(node));
+    if (stays) next = node.nextSibling;
     else parent.insertBefore(node, next);
   }
+}
+
+function isSelected(node) {
+  const selection = getSelection();
+  return selection !== null && !selection.isCollapsed && node.contains(selection.anchorNode);
 }
 
 function patchNode(existing, wanted) {

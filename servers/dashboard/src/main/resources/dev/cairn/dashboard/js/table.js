@@ -10,7 +10,7 @@ import { card, empty } from "./widgets.js";
  * @typedef {object} Column
  * @property {string} title
  * @property {(item: T) => Child} cell
- * @property {"number" | "tight" | "wide"} [kind]
+ * @property {"number" | "tight" | "wide" | "client"} [kind]
  */
 
 /**
@@ -43,9 +43,15 @@ export function table({ label, id, columns, items, attributes, after }) {
 
 /**
  * A card that holds only a table.
- * @type {(label: string, note: string, columns: Column<any>[], items: any[]) => HTMLElement}
+ * @param {string} label
+ * @param {string} note
+ * @param {Column<any>[]} columns
+ * @param {any[]} items
+ * @param {Pick<Parameters<typeof table<any>>[0], "attributes" | "after">} [rows] as for `table`
+ * @returns {HTMLElement}
  */
-export function tableCard(label, note, columns, items) {
+export function tableCard(label, note, columns, items, rows = {}) {
   if (items.length === 0) return card(label, note, empty("None"));
-  return card(label, note, h("div", { class: "limited" }, table({ label, columns, items })));
+  const content = table({ label, columns, items, ...rows });
+  return card(label, note, h("div", { class: "limited" }, content));
 }

@@ -3,6 +3,7 @@
 /** @type {Record<string, {tone: import("./widgets.js").Tone, label: string, headline: string}>} */
 export const VERDICTS = {
   healthy: { tone: "ok", label: "Healthy", headline: "The cluster is healthy" },
+  fenced: { tone: "warning", label: "Fenced", headline: "The cluster refuses writes" },
   degraded: { tone: "warning", label: "Degraded", headline: "The cluster is degraded" },
   unavailable: {
     tone: "critical",
@@ -11,7 +12,7 @@ export const VERDICTS = {
   },
   starting: {
     tone: "info",
-    label: "Waiting",
+    label: "Starting",
     headline: "PD has not heard from the whole cluster yet",
   },
   unknown: { tone: "neutral", label: "Unknown", headline: "The cluster's state is unknown" },

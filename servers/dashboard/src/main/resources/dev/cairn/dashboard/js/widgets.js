@@ -73,6 +73,15 @@ export function key(boundary, side) {
   return h("bdi", { class: "key", dir: "ltr", title: shown }, shown);
 }
 
+/**
+ * A key that a store has reported, after the name of its keyspace if it has one.
+ * @type {(row: {keyspace?: ?string, key: Key}) => Child}
+ */
+export const clientKey = (row) => [
+  row.keyspace && h("span", { class: "chip", title: "Keyspace" }, text(row.keyspace)),
+  row.key.text !== "" && key(row.key, "start"),
+];
+
 /** @type {(id: string) => HTMLElement} */
 export const storeLink = (id) =>
   h("a", { href: link("topology", { store: id }) }, `Store\u00a0${storeTitle(id)}`);

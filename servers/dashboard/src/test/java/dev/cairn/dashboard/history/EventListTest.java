@@ -239,4 +239,21 @@ final class EventListTest {
             Kind.STORE_RECOVERED,
             Kind.EVICTION_ENDED);
   }
+
+  @Test
+  void theRegionsOfTheSurvivingStoreAreListedWhenTheyLoseTheirMajority() {
+    cluster.alive.removeAll(List.of(2L, 3L));
+    cluster.run(25);
+    assertThat(recoveries())
+        .containsExactly(
+            "20: 1 to 0, STORE_FAILURE, NO_QUORUM, 25 s",
+            "10: 1 to 0, STORE_FAILURE, NO_QUORUM, 25 s");
+
+    cluster.driver.putStore(RecordedCluster.store(2, 2));
+    cluster.alive.add(2L);
+    cluster.run(2);
+    cluster.lead(left, 1, 7);
+    cluster.run(1);
+    assertThat(recoveries()).contains("20: 1 to 1, STORE_FAILURE, RECOVERED, 27 s");
+  }
 }

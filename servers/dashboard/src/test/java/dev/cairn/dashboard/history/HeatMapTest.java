@@ -69,7 +69,7 @@ final class HeatMapTest {
   }
 
   @Test
-  void trafficBeforeASplitIsDividedAmongItsResults() {
+  void trafficBeforeASplitIsOneCellOverItsResults() {
     cluster.write(region(10, range("", ""), 1), 0);
     cluster.run(60);
     cluster.recorder.onSplit(List.of(left, right));
@@ -81,6 +81,24 @@ final class HeatMapTest {
     cluster.run(4);
     assertThat(rates(cluster.heatMap(5), "")).startsWith(500L).endsWith(100L);
     assertThat(rates(cluster.heatMap(5), "m")).startsWith(500L).endsWith(0L);
+    var joined = cluster.heatMap(5).joined();
+    assertThat(joined).filteredOn(rows -> !rows.isEmpty()).hasSize(6);
+    assertThat(joined).containsOnly(List.of(), List.of(new HeatMap.Rows(0, 1)));
+    assertThat(joined.getLast()).isEmpty();
+  }
+
+  @Test
+  void aStoresReportOfTrafficFromBeforeASplitDoesNotGoToOneOfItsResults() {
+    cluster.write(region(10, range("", ""), 1), 0);
+    cluster.reportBusy(10, 0);
+    cluster.run(3);
+    cluster.recorder.onSplit(List.of(left, right));
+    cluster.driver.reportSplit(List.of(left, right));
+    cluster.reportBusy(10, 3_000);
+    cluster.run(20);
+
+    assertThat(bytes(cluster.heatMap(5))).isPositive();
+    assertThat(cluster.heatMap(5).keys()).containsOnly(Key.EMPTY);
   }
 
   @Test

@@ -25,12 +25,15 @@ final class FilteredScan implements CallContext.Visitor {
   private final FilteredPage.Builder page = FilteredPage.newBuilder();
   private final Predicate<byte[]> filter;
   private final int limit;
+  private final long pageBytesMax;
+  private long pageBytes;
   private int keys;
   private long bytes;
 
-  private FilteredScan(Predicate<byte[]> filter, int limit) {
+  private FilteredScan(Predicate<byte[]> filter, ScanArgument argument) {
     this.filter = filter;
-    this.limit = limit;
+    this.limit = argument.getLimit();
+    this.pageBytesMax = Integer.toUnsignedLong(argument.getBytesMax());
   }
 
   static ByteString run(CallContext context) {
@@ -44,7 +47,7 @@ final class FilteredScan implements CallContext.Visitor {
             argument.getTestsList().stream()
                 .map(FilteredScan::predicate)
                 .reduce(_ -> true, Predicate::and),
-            argument.getLimit());
+            argument);
     context.scan(argument.getReverse(), scan);
     return scan.page.build().toByteString();
   }
@@ -52,6 +55,10 @@ final class FilteredScan implements CallContext.Visitor {
   @Override
   public boolean visit(Key key, byte @Nullable [] value) {
     if (value != null && filter.test(value)) {
+      pageBytes += (long) key.length() + value.length;
+      if (pageBytesMax > 0 && pageBytes > pageBytesMax) {
+        throw new FunctionException("the page would exceed " + pageBytesMax + " bytes");
+      }
       page.addPairsBuilder()
           .setKey(ByteString.copyFrom(key.bytes()))
           .setValue(ByteString.copyFrom(value));

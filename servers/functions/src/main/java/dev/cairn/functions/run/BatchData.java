@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ final class BatchData {
   private final Reads snapshot;
   private final RawFormat format;
   private final HiddenPairs hidden;
+  private final long nowMillis;
   private final long nowSeconds;
   private final List<KeyRange> readRanges = new ArrayList<>();
 
@@ -35,15 +37,16 @@ final class BatchData {
   /// Takes back the writes of the current call, when run in reverse.
   private final List<Runnable> undo = new ArrayList<>();
 
-  BatchData(Reads snapshot, KeyFormat keys, long nowSeconds) {
+  BatchData(Reads snapshot, KeyFormat keys, long nowMillis) {
     this.snapshot = snapshot;
     this.format = keys.format();
     this.hidden = keys.hidden();
-    this.nowSeconds = nowSeconds;
+    this.nowMillis = nowMillis;
+    this.nowSeconds = TimeUnit.MILLISECONDS.toSeconds(nowMillis);
   }
 
-  long nowSeconds() {
-    return nowSeconds;
+  long nowMillis() {
+    return nowMillis;
   }
 
   byte @Nullable [] get(Key key) {

@@ -37,7 +37,10 @@ public record Call(
   }
 
   /// Tells a repeat of this call from another call with the same request id.
-  long fingerprint() {
+  ///
+  /// @param skippedBytes of each key; without the keyspace, it also holds in a standby with other
+  ///   ids
+  long fingerprint(int skippedBytes) {
     var hasher =
         Hashing.murmur3_128()
             .newHasher()
@@ -47,8 +50,11 @@ public record Call(
             .putUnencodedChars(caller)
             .putInt(ranges.size());
     for (var range : ranges) {
-      hasher.putInt(range.start().length()).putBytes(range.start().bytes());
-      hasher.putInt(range.end().length()).putBytes(range.end().bytes());
+      for (var key : List.of(range.start(), range.end())) {
+        int offset = Math.min(skippedBytes, key.length());
+        int length = key.length() - offset;
+        hasher.putInt(length).putBytes(key.bytes(), offset, length);
+      }
     }
     return hasher.putBytes(input.getArgument().asReadOnlyByteBuffer()).hash().asLong();
   }

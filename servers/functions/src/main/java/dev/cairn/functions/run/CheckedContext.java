@@ -135,7 +135,7 @@ final class CheckedContext implements CallContext {
     if (ttlSeconds < 0) {
       throw new FunctionException("a TTL must not be negative, but is " + ttlSeconds);
     }
-    return RawFormat.expiry(ttlSeconds, data.nowSeconds());
+    return RawFormat.expiry(ttlSeconds, data.nowMillis());
   }
 
   private void write(Key key, byte @Nullable [] value) {

@@ -13,7 +13,6 @@ import dev.cairn.engine.replicated.WriteOutcome;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -156,9 +155,7 @@ public final class FunctionScheduler {
       long start = clock.monotonicNanos();
       outcomes.clear();
       try (var snapshot = view.snapshot()) {
-        var batch =
-            new CallBatch(
-                view, snapshot, keys, TimeUnit.MILLISECONDS.toSeconds(clock.wallMillis()));
+        var batch = new CallBatch(view, snapshot, keys, clock.wallMillis());
         for (var waiting : calls) {
           outcomes.add(
               waiting.isCancelled().getAsBoolean()

@@ -4,17 +4,20 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.engine.replicated.RawFormat;
+import java.util.function.BooleanSupplier;
 
 /// Converts between the keys of requests and stored keys. In API V2, the former begin with their
 /// keyspace, and the latter are their memcomparable form.
 ///
 /// @param keyBytesMax the longest key that can be written
-public record KeyFormat(RawFormat format, int keyBytesMax, HiddenPairs hidden) {
+/// @param allowsLevel4 whether every store reads the receipts of that format level
+public record KeyFormat(
+    RawFormat format, int keyBytesMax, HiddenPairs hidden, BooleanSupplier allowsLevel4) {
   private static final int KEYSPACE_BYTES = 4;
 
-  /// For a store without hidden pairs.
+  /// For a store without hidden pairs, at the latest format level.
   public KeyFormat(RawFormat format, int keyBytesMax) {
-    this(format, keyBytesMax, HiddenPairs.NONE);
+    this(format, keyBytesMax, HiddenPairs.NONE, () -> true);
   }
 
   int prefixBytes() {

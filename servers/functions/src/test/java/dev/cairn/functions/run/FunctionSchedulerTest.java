@@ -143,6 +143,14 @@ final class FunctionSchedulerTest {
   }
 
   @Test
+  void aTtlThatStartsWithinASecondDoesNotEndEarly() {
+    region.clock.advance(Duration.ofMillis(900));
+    assertThat(update("add", "1", 1)).isEqualTo("1");
+    region.clock.advance(Duration.ofMillis(999));
+    assertThat(update("add", "1", 1)).isEqualTo("2");
+  }
+
+  @Test
   void anUpdateKeepsTheExpiry() {
     assertThat(update("add", "1", 10)).isEqualTo("1");
     region.clock.advance(Duration.ofSeconds(6));
@@ -187,6 +195,14 @@ final class FunctionSchedulerTest {
                         .toByteString())));
     assertThat(page).isEqualTo(FilteredPage.newBuilder().setResumeAfter(text("b18191")).build());
     assertThat(region.entries).isEmpty();
+  }
+
+  @Test
+  void aScanFailsIfItsPageWouldExceedTheCallersLimit() {
+    region.put("b", "v".repeat(100));
+    var argument = ScanArgument.newBuilder().setLimit(9).setBytesMax(50).build();
+    assertThat(region.run(BuiltIns.BY_NAME.get("scan"), argument.toByteString()))
+        .contains("the page would exceed 50 bytes");
   }
 
   private CompletableFuture<String> add(String operand, String id) {

@@ -57,6 +57,9 @@ public final class AcquirePessimisticLock implements Command<PessimisticLockResp
   private final List<Key> keys;
   private final boolean forceLock;
 
+  /// Shared by all locks until they are encoded.
+  private final Key primary;
+
   /// The key whose upgrade the previous run waited for. Guarded by the latches.
   private @Nullable Key pendingUpgrade;
 
@@ -67,6 +70,7 @@ public final class AcquirePessimisticLock implements Command<PessimisticLockResp
             .map(Mutation::getKey)
             .map(TxnProtoConverter::toStored)
             .toList();
+    this.primary = Key.of(request.getPrimaryLock().toByteArray());
     this.forceLock = request.getWakeUpMode() == PessimisticLockWakeUpMode.WakeUpModeForceLock;
   }
 
@@ -335,7 +339,6 @@ public final class AcquirePessimisticLock implements Command<PessimisticLockResp
   }
 
   private Lock.Builder lockAt(long forUpdateTs) {
-    var primary = Key.of(request.getPrimaryLock().toByteArray());
     return Lock.of(Lock.Kind.PESSIMISTIC, primary, request.getStartVersion())
         .ttlMillis(request.getLockTtl())
         .forUpdateTs(forUpdateTs);

@@ -6,12 +6,14 @@ import kvproto.kvrpcpb.BatchRollbackRequest;
 import kvproto.kvrpcpb.BatchRollbackResponse;
 import kvproto.kvrpcpb.KeyError;
 
-/// Rolls back the client's own transaction on the given keys.
+/// Rolls back the client's own transaction on the given keys, unless it has committed.
 public final class BatchRollback implements Command<BatchRollbackResponse> {
   private final long startTs;
   private final SequencedSet<Key> keys;
+  private final TxnDecisions decisions;
 
-  public BatchRollback(BatchRollbackRequest request) {
+  public BatchRollback(BatchRollbackRequest request, TxnDecisions decisions) {
+    this.decisions = decisions;
     this.startTs = request.getStartVersion();
     this.keys = TxnProtoConverter.toStored(request.getKeysList());
   }
@@ -23,11 +25,19 @@ public final class BatchRollback implements Command<BatchRollbackResponse> {
 
   @Override
   public BatchRollbackResponse run(MvccTxn txn) {
-    var action = new RollbackAction(txn, startTs);
+    var action = new RollbackAction(txn, startTs, decisions, keys);
     for (Key key : keys) {
-      if (action.rollBack(key, 0, false) instanceof RollbackAction.Outcome.Committed(var version)) {
+      var error =
+          switch (action.rollBack(key, 0, false)) {
+            case RollbackAction.Outcome.Done() -> null;
+            case RollbackAction.Outcome.Committed(long ts) -> KeyErrors.committed(key, startTs, ts);
+            case RollbackAction.Outcome.LockCommitted(long ts) ->
+                KeyErrors.committed(key, startTs, ts);
+            case RollbackAction.Outcome.Refused(var refusal) -> refusal;
+          };
+      if (error != null) {
         txn.discardChanges();
-        return errorResponse(KeyErrors.committed(key, startTs, version));
+        return errorResponse(error);
       }
     }
     return BatchRollbackResponse.getDefaultInstance();

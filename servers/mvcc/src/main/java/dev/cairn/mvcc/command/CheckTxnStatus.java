@@ -17,19 +17,25 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|
 /// | a live lock | alive; a reader may bypass it if min_commit_ts can be pushed past its ts |
 /// | an expired lock | rolled back; only unlocked if both it and the lock being resolved are pessimistic |
-/// | an async commit lock | alive; the secondaries decide, unless `force_sync_commit` is set |
+/// | an async commit lock | alive; once it has expired, the secondaries decide (see [TxnDecisions]) |
 /// | a stale pessimistic lock | treated as no lock |
-/// | a lock with another primary | primary mismatch error |
+/// | a lock with another primary | primary mismatch error with `verify_is_primary`; otherwise that primary key decides |
 /// | a commit or rollback record | committed or rolled back |
 /// | nothing | rolled back if `rollback_if_not_exist` is set, otherwise an error |
 ///
 /// Expiry uses PD timestamps, never the local clock.
 public final class CheckTxnStatus implements Command<CheckTxnStatusResponse> {
+  /// How long a caller with `verify_is_primary` is left to check the secondary keys itself. Most
+  /// can, but client-rust cannot.
+  private static final long CALLERS_TURN = Timestamps.ofMillis(1_000);
+
   private final CheckTxnStatusRequest request;
+  private final TxnDecisions decisions;
   private final Key primary;
   private final long startTs;
 
-  public CheckTxnStatus(CheckTxnStatusRequest request) {
+  public CheckTxnStatus(CheckTxnStatusRequest request, TxnDecisions decisions) {
+    this.decisions = decisions;
     this.request = request;
     this.primary = TxnProtoConverter.toStored(request.getPrimaryKey());
     this.startTs = request.getLockTs();
@@ -64,11 +70,13 @@ public final class CheckTxnStatus implements Command<CheckTxnStatusResponse> {
     if (request.getVerifyIsPrimary() && !isPrimary) {
       return errorResponse(KeyErrors.primaryMismatch(primary, lock));
     }
-    if (lock.isAsyncCommit() && !request.getForceSyncCommit()) {
-      return aliveResponse(lock, Action.NoAction);
+    boolean isAsync = lock.isAsyncCommit() && !request.getForceSyncCommit();
+    if (lock.hasExpiredBy(request.getCurrentTs()) && !(isAsync && isLeftToCaller(lock))) {
+      return endExpired(txn, lock);
     }
-    if (lock.hasExpiredBy(request.getCurrentTs())) {
-      return rollBackExpired(txn, lock);
+    if (isAsync || !(isPrimary || lock.isPessimistic())) {
+      // The transaction may have committed, so no reader can pass this lock.
+      return aliveResponse(lock, Action.NoAction);
     }
     long callerStartTs = request.getCallerStartTs();
     if (!Timestamps.isConcrete(callerStartTs)) {
@@ -107,20 +115,35 @@ public final class CheckTxnStatus implements Command<CheckTxnStatusResponse> {
     return TxnCommitRecord.finishedBeforeLock(lock, txn.reader(), primary);
   }
 
-  private CheckTxnStatusResponse rollBackExpired(MvccTxn txn, Lock lock) {
+  private boolean isLeftToCaller(Lock lock) {
+    long now = request.getCurrentTs();
+    boolean isLongExpired =
+        Timestamps.isConcrete(now) && now > CALLERS_TURN && lock.hasExpiredBy(now - CALLERS_TURN);
+    return decisions.trust() == TxnDecisions.Trust.VERIFIED
+        || (request.getVerifyIsPrimary() && !isLongExpired);
+  }
+
+  private CheckTxnStatusResponse endExpired(MvccTxn txn, Lock lock) {
     if (request.getResolvingPessimisticLock() && lock.isPessimistic()) {
       txn.removeLock(primary, startTs);
       return actionResponse(Action.TTLExpirePessimisticRollback);
     }
-    new RollbackWriter(txn, startTs).rollBackLock(primary, lock, true);
-    return actionResponse(Action.TTLExpireRollback);
+    return switch (new RollbackAction(txn, startTs, decisions, keys())
+        .endLock(primary, lock, true)) {
+      case RollbackAction.Outcome.Done() -> actionResponse(Action.TTLExpireRollback);
+      case RollbackAction.Outcome.Committed(long commitTs) -> committedResponse(commitTs);
+      case RollbackAction.Outcome.LockCommitted(long commitTs) -> committedResponse(commitTs);
+      case RollbackAction.Outcome.Refused(var error) ->
+          error.hasLocked() ? aliveResponse(lock, Action.NoAction) : errorResponse(error);
+    };
   }
 
   private CheckTxnStatusResponse checkMissingLock(MvccTxn txn, @Nullable Lock otherLock) {
     return switch (TxnCommitRecord.find(txn.reader(), primary, startTs)) {
-      case TxnCommitRecord.Committed(var version) ->
-          CheckTxnStatusResponse.newBuilder().setCommitVersion(version.commitTs()).build();
-      case TxnCommitRecord.RolledBack() -> actionResponse(Action.NoAction);
+      case TxnCommitRecord.Committed(var version) -> committedResponse(version.commitTs());
+      case TxnCommitRecord.RolledBack() ->
+          actionResponse(
+              decisions.isRolledBack(startTs) ? Action.TTLExpireRollback : Action.NoAction);
       case TxnCommitRecord.NotFound(var overlap) -> {
         if (!request.getRollbackIfNotExist()) {
           txn.discardChanges();
@@ -136,12 +159,18 @@ public final class CheckTxnStatus implements Command<CheckTxnStatusResponse> {
   }
 
   private CheckTxnStatusResponse aliveResponse(Lock lock, Action action) {
+    // To older clients a TTL of 0 means that the transaction is rolled back.
     var response =
         CheckTxnStatusResponse.newBuilder()
-            .setLockTtl(lock.ttlMillis())
+            .setLockTtl(
+                lock.ttlMillis() == 0 && !request.getVerifyIsPrimary() ? 1 : lock.ttlMillis())
             .setAction(action)
             .setLockInfo(TxnProtoConverter.lockInfo(primary, lock));
     return response.build();
+  }
+
+  private static CheckTxnStatusResponse committedResponse(long commitTs) {
+    return CheckTxnStatusResponse.newBuilder().setCommitVersion(commitTs).build();
   }
 
   private static CheckTxnStatusResponse actionResponse(Action action) {

@@ -10,8 +10,10 @@ import kvproto.kvrpcpb.KeyError;
 public final class Cleanup implements Command<CleanupResponse> {
   private final CleanupRequest request;
   private final Key key;
+  private final TxnDecisions decisions;
 
-  public Cleanup(CleanupRequest request) {
+  public Cleanup(CleanupRequest request, TxnDecisions decisions) {
+    this.decisions = decisions;
     this.request = request;
     this.key = TxnProtoConverter.toStored(request.getKey());
   }
@@ -40,13 +42,13 @@ public final class Cleanup implements Command<CleanupResponse> {
           ? CleanupResponse.newBuilder().setCommitVersion(version.commitTs()).build()
           : CleanupResponse.getDefaultInstance();
     }
-    var action = new RollbackAction(txn, request.getStartVersion());
+    var action = new RollbackAction(txn, request.getStartVersion(), decisions, keys());
     var response = CleanupResponse.newBuilder();
     return switch (action.rollBack(key, request.getCurrentTs(), true)) {
       case RollbackAction.Outcome.Done() -> response.build();
-      case RollbackAction.Outcome.Committed(var version) ->
-          response.setCommitVersion(version.commitTs()).build();
-      case RollbackAction.Outcome.Alive(var lock) -> errorResponse(KeyErrors.locked(key, lock));
+      case RollbackAction.Outcome.Committed(long ts) -> response.setCommitVersion(ts).build();
+      case RollbackAction.Outcome.LockCommitted(long ts) -> response.setCommitVersion(ts).build();
+      case RollbackAction.Outcome.Refused(var error) -> errorResponse(error);
     };
   }
 

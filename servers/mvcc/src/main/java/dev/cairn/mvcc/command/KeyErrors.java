@@ -36,6 +36,11 @@ public final class KeyErrors {
     return KeyError.newBuilder().setAbort(message).build();
   }
 
+  /// Cairn's client then repeats the request with half of the keys.
+  public static KeyError responseTooLarge(long bytesMax) {
+    return abort("the response would exceed " + bytesMax + " bytes; request fewer keys at once");
+  }
+
   /// A record that the command needs cannot be read until it is repaired.
   public static KeyError damaged(RecordException cause) {
     return abort(cause.getMessage() + RecordException.ADVICE).toBuilder()
@@ -111,11 +116,10 @@ public final class KeyErrors {
   }
 
   /// A rollback failed because the transaction is committed.
-  static KeyError committed(Key key, long startTs, Version version) {
+  static KeyError committed(Key key, long startTs, long commitTs) {
     return abort(
         "Txn(Mvcc(Committed { start_ts: %s, commit_ts: %s, key: %s }))"
-            .formatted(
-                Long.toUnsignedString(startTs), Long.toUnsignedString(version.commitTs()), key));
+            .formatted(Long.toUnsignedString(startTs), Long.toUnsignedString(commitTs), key));
   }
 
   /// The first wait of `cycle` would close a cycle. The wait chain starts at that wait's lock

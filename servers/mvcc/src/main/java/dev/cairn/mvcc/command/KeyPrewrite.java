@@ -23,6 +23,7 @@ final class KeyPrewrite {
   private final PrewriteRequest request;
   private final Mutation mutation;
   private final Key key;
+  private final Key primary;
   private final MvccTxn txn;
   private final Prewrite.MinCommitTs minCommitTs;
   private final long startTs;
@@ -55,17 +56,20 @@ final class KeyPrewrite {
 
   /// Prepares the mutation at `index`.
   ///
+  /// @param primary the primary key, which all locks share until they are encoded
   /// @param generation the flush generation of a pipelined transaction, otherwise 0
   KeyPrewrite(
       PrewriteRequest request,
       int index,
       Key key,
+      Key primary,
       MvccTxn txn,
       Prewrite.MinCommitTs minCommitTs,
       long generation) {
     this.request = request;
     this.mutation = request.getMutations(index);
     this.key = key;
+    this.primary = primary;
     this.txn = txn;
     this.minCommitTs = minCommitTs;
     this.startTs = request.getStartVersion();
@@ -163,7 +167,15 @@ final class KeyPrewrite {
   /// A pessimistic transaction already holds the locks that order it. A lock on its other keys
   /// belongs to a transaction that lost, so it is reported with TTL 0 to be resolved immediately.
   private KeyError lockedError(Lock lock) {
-    return KeyErrors.locked(key, isPessimistic() ? lock.toBuilder().ttlMillis(0).build() : lock);
+    var error =
+        KeyErrors.locked(key, isPessimistic() ? lock.toBuilder().ttlMillis(0).build() : lock);
+    // Only client-java sends its start ts as min_commit_ts. It repeats the release of a pessimistic
+    // lock forever, but resolves any other kind with ResolveLock, which removes this one too.
+    return lock.isPessimistic() && request.getMinCommitTs() == request.getStartVersion()
+        ? KeyError.newBuilder()
+            .setLocked(error.getLocked().toBuilder().setLockType(Op.Lock))
+            .build()
+        : error;
   }
 
   /// Amends a missing pessimistic lock if the key has not been written since the start ts.
@@ -368,7 +380,7 @@ final class KeyPrewrite {
           default -> Lock.Kind.PUT;
         };
     var lock =
-        Lock.of(kind, Key.of(request.getPrimaryLock().toByteArray()), startTs)
+        Lock.of(kind, primary, startTs)
             .ttlMillis(request.getLockTtl())
             .forUpdateTs(request.getForUpdateTs())
             .txnSize(request.getTxnSize())

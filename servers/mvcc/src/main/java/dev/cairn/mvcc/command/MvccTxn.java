@@ -3,6 +3,7 @@ package dev.cairn.mvcc.command;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.Mutation;
+import dev.cairn.engine.replicated.RequestMemory;
 import dev.cairn.mvcc.concurrency.WaiterManager;
 import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.read.MvccReader;
@@ -21,12 +22,17 @@ import kvproto.kvrpcpb.KeyError;
 import org.jspecify.annotations.Nullable;
 
 /// Gives one command its reads and buffers its writes. A command does not see its own writes,
-/// except to shared locks. Not thread-safe.
+/// except to shared locks.
+///
+/// The values and locks that it reads count as its response, and its writes as its log entry. Any
+/// method may thus end the command, as [RequestMemory] describes. Not thread-safe.
 public final class MvccTxn {
   private final MvccReader reader;
   private final ConcurrencyManager concurrencyManager;
   private final ConcurrencyManager.LockGuard lockGuard;
   private final MemoryState memoryState;
+  private final RequestMemory memory;
+  private final long entryBytesMax;
   private final Set<Key> keysLockedInEngine = new HashSet<>();
   private final List<Mutation> mutations = new ArrayList<>();
   private final Map<Key, Lock> pessimisticLocks = new LinkedHashMap<>();
@@ -34,6 +40,12 @@ public final class MvccTxn {
   private final List<Key> releasedKeys = new ArrayList<>();
   private final Map<Key, SharedLockState> sharedLocks = new HashMap<>();
   private WaiterManager.@Nullable Wait lockWait;
+
+  /// The key whose lock was read last, and the loaded bytes before that.
+  private Key currentKey = Key.EMPTY;
+
+  private long loadedBeforeCurrentKey;
+  private long currentLockBytes;
 
   /// A shared lock with this command's changes.
   ///
@@ -61,11 +73,15 @@ public final class MvccTxn {
       MvccReader reader,
       ConcurrencyManager concurrencyManager,
       ConcurrencyManager.LockGuard lockGuard,
-      MemoryState memoryState) {
+      MemoryState memoryState,
+      RequestMemory memory,
+      long entryBytesMax) {
     this.reader = reader;
     this.concurrencyManager = concurrencyManager;
     this.lockGuard = lockGuard;
     this.memoryState = memoryState;
+    this.memory = memory;
+    this.entryBytesMax = entryBytesMax;
   }
 
   MvccReader reader() {
@@ -98,7 +114,13 @@ public final class MvccTxn {
     if (state != null) {
       return state.lock.holders().isEmpty() ? null : state.lock.toLock();
     }
+    if (!key.equals(currentKey)) {
+      currentKey = key;
+      loadedBeforeCurrentKey = memory.loadedBytes();
+    }
+    long loaded = memory.loadedBytes();
     var lock = concurrencyManager.lockedKeyFilter().mayBeLocked(key) ? reader.loadLock(key) : null;
+    currentLockBytes = memory.loadedBytes() - loaded;
     if (lock != null) {
       keysLockedInEngine.add(key);
       if (lock.isShared()) {
@@ -145,10 +167,10 @@ public final class MvccTxn {
     int index = state == null ? -1 : state.mutationIndex;
     if (index < 0) {
       index = mutations.size();
-      mutations.add(mutation);
+      add(mutation);
       changedLockKeys.add(key);
     } else {
-      mutations.set(index, mutation);
+      memory.addWrite(sizeOf(mutation) - sizeOf(mutations.set(index, mutation)), entryBytesMax);
     }
     sharedLocks.put(key, new SharedLockState(shared, index));
   }
@@ -174,13 +196,19 @@ public final class MvccTxn {
 
   /// Buffers a lock of any kind for the engine.
   void writeLock(Key key, Lock lock) {
+    forgetLock(key);
     changedLockKeys.add(key);
-    mutations.add(new Mutation.Put(ColumnFamily.LOCK, key.bytes(), lock.encode()));
+    add(new Mutation.Put(ColumnFamily.LOCK, key.bytes(), lock.encode()));
   }
 
   /// Removes the transaction's lock. The other holders of a shared lock keep it.
   void removeLock(Key key, long startTs) {
     releasedKeys.add(key);
+    if (key.equals(currentKey) && !sharedLocks.containsKey(key)) {
+      // No response reports a removed lock, and a commit must not fail for its long primary key.
+      memory.dropLoadsSince(loadedBeforeCurrentKey);
+      currentLockBytes = 0;
+    }
     var shared = sharedLock(key);
     if (shared != null) {
       putSharedLock(key, shared.without(startTs));
@@ -188,7 +216,7 @@ public final class MvccTxn {
     }
     changedLockKeys.add(key);
     if (keysLockedInEngine.contains(key)) {
-      mutations.add(new Mutation.Delete(ColumnFamily.LOCK, key.bytes()));
+      add(new Mutation.Delete(ColumnFamily.LOCK, key.bytes()));
     }
   }
 
@@ -199,24 +227,43 @@ public final class MvccTxn {
   }
 
   void putValue(Key key, long startTs, byte[] value) {
-    mutations.add(new Mutation.Put(ColumnFamily.DEFAULT, StoredKeys.version(key, startTs), value));
+    add(new Mutation.Put(ColumnFamily.DEFAULT, StoredKeys.version(key, startTs), value));
   }
 
   void removeValue(Key key, long startTs) {
-    mutations.add(new Mutation.Delete(ColumnFamily.DEFAULT, StoredKeys.version(key, startTs)));
+    add(new Mutation.Delete(ColumnFamily.DEFAULT, StoredKeys.version(key, startTs)));
+  }
+
+  /// No response reports the earlier lock of a key that is written, so it stops counting.
+  private void forgetLock(Key key) {
+    if (currentLockBytes > 0 && key.equals(currentKey) && !sharedLocks.containsKey(key)) {
+      memory.dropLoadsSince(memory.loadedBytes() - currentLockBytes);
+      currentLockBytes = 0;
+    }
   }
 
   void putWrite(Key key, long commitTs, WriteRecord record) {
-    mutations.add(
-        new Mutation.Put(ColumnFamily.WRITE, StoredKeys.version(key, commitTs), record.encode()));
+    forgetLock(key);
+    add(new Mutation.Put(ColumnFamily.WRITE, StoredKeys.version(key, commitTs), record.encode()));
   }
 
   void removeWrite(Key key, long commitTs) {
-    mutations.add(new Mutation.Delete(ColumnFamily.WRITE, StoredKeys.version(key, commitTs)));
+    add(new Mutation.Delete(ColumnFamily.WRITE, StoredKeys.version(key, commitTs)));
+  }
+
+  private void add(Mutation mutation) {
+    memory.addWrite(sizeOf(mutation), entryBytesMax);
+    mutations.add(mutation);
+  }
+
+  private static long sizeOf(Mutation mutation) {
+    long valueBytes = mutation instanceof Mutation.Put put ? put.value().length : 0;
+    return mutation.firstKey().length + valueBytes;
   }
 
   /// Discards all buffered changes.
   void discardChanges() {
+    memory.addWrite(-mutations.stream().mapToLong(MvccTxn::sizeOf).sum(), entryBytesMax);
     mutations.clear();
     pessimisticLocks.clear();
     changedLockKeys.clear();

@@ -29,7 +29,9 @@ public final class PessimisticRollback implements Command<PessimisticRollbackRes
   public static boolean matches(PessimisticRollbackRequest request, Lock lock) {
     return lock.isPessimistic()
         && lock.startTs() == request.getStartVersion()
-        && !Timestamps.isAfter(lock.forUpdateTs(), request.getForUpdateTs());
+        && !Timestamps.isAfter(lock.forUpdateTs(), request.getForUpdateTs())
+        && (!request.hasCairnPrimary()
+            || lock.primary().equals(Key.of(request.getCairnPrimary().toByteArray())));
   }
 
   /// A caller that has gone would otherwise get the lock, and keep it until it expires.

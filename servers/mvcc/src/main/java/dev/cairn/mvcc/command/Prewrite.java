@@ -28,13 +28,15 @@ import org.jspecify.annotations.Nullable;
 ///
 /// If a min_commit_ts would exceed `max_commit_ts`, or max_ts is not synced with PD, async commit
 /// and 1PC fall back to 2PC and the response has no timestamp. A request without `max_commit_ts` is
-/// refused instead. All conflicting locks are reported. Any other error ends the request
-/// immediately, except a failed assertion, which is reported only if no fatal error follows.
-/// Nothing is written on error.
+/// refused instead. Conflicting locks are reported together, up to 2 MiB. Any other error ends the
+/// request immediately, except a failed assertion, which is reported only if no fatal error
+/// follows. Nothing is written on error.
 ///
 /// Source: Peng and Dabek, "Large-scale Incremental Processing Using Distributed Transactions and
 /// Notifications", OSDI 2010, section 2.2; the extensions are TiKV's.
 public final class Prewrite implements Command<PrewriteResponse> {
+  private static final long LOCK_ERROR_BYTES_MAX = 2 << 20;
+
   private final PrewriteRequest request;
   private final long generation;
   private final List<Key> keys;
@@ -105,12 +107,18 @@ public final class Prewrite implements Command<PrewriteResponse> {
     var prewritten = new ArrayList<PrewrittenKey>();
     var lockErrors = new ArrayList<KeyError>();
     KeyError assertionError = null;
-    for (int i = 0; i < keys.size(); i++) {
-      switch (new KeyPrewrite(request, i, keys.get(i), txn, minCommitTs, generation).run()) {
+    var primary = Key.of(request.getPrimaryLock().toByteArray());
+    long lockErrorBytes = 0;
+    for (int i = 0; i < keys.size() && lockErrorBytes < LOCK_ERROR_BYTES_MAX; i++) {
+      switch (new KeyPrewrite(request, i, keys.get(i), primary, txn, minCommitTs, generation)
+          .run()) {
         case KeyPrewrite.Outcome.Locked(var lock, var replacesOwnLock) ->
             prewritten.add(new PrewrittenKey(keys.get(i), lock, replacesOwnLock, isShared(i)));
         case KeyPrewrite.Outcome.Done() -> {}
-        case KeyPrewrite.Outcome.Blocked(var error) -> lockErrors.add(error);
+        case KeyPrewrite.Outcome.Blocked(var error) -> {
+          lockErrors.add(error);
+          lockErrorBytes += error.getSerializedSize();
+        }
         case KeyPrewrite.Outcome.AssertionViolated(var error) ->
             assertionError = assertionError == null ? error : assertionError;
         case KeyPrewrite.Outcome.Failed(var error) -> {

@@ -12,28 +12,36 @@ import kvproto.kvrpcpb.TxnInfo;
 import org.jspecify.annotations.Nullable;
 
 /// Commits or rolls back locks according to the status of their primary keys.
+///
+/// An older client can take a committed transaction for rolled back, because it has asked at the
+/// former primary key of a pessimistic lock. The locks are then committed.
 public final class ResolveLock implements Command<ResolveLockResponse> {
   private final Collection<Key> keys;
   private final Map<Long, Long> commits;
   private final boolean explicitKeys;
+  private final TxnDecisions decisions;
 
-  private ResolveLock(Collection<Key> keys, Map<Long, Long> commits, boolean explicitKeys) {
+  private ResolveLock(
+      Collection<Key> keys, Map<Long, Long> commits, boolean explicitKeys, TxnDecisions decisions) {
+    this.decisions = decisions;
     this.keys = keys;
     this.commits = commits;
     this.explicitKeys = explicitKeys;
   }
 
   /// For a request that lists keys of one transaction. A key is resolved even if it has no lock.
-  public static ResolveLock ofKeys(ResolveLockRequest request) {
+  public static ResolveLock ofKeys(ResolveLockRequest request, TxnDecisions decisions) {
     return new ResolveLock(
         TxnProtoConverter.toStored(request.getKeysList()),
         Map.of(request.getStartVersion(), request.getCommitVersion()),
-        true);
+        true,
+        decisions);
   }
 
   /// For keys from a lock scan. `commits` maps start ts to commit ts, 0 for a rollback.
-  public static ResolveLock ofScanned(List<Key> keys, Map<Long, Long> commits) {
-    return new ResolveLock(keys, commits, false);
+  public static ResolveLock ofScanned(
+      List<Key> keys, Map<Long, Long> commits, TxnDecisions decisions) {
+    return new ResolveLock(keys, commits, false, decisions);
   }
 
   /// Maps the start ts of each transaction in the request to its commit ts, 0 for a rollback.
@@ -52,13 +60,18 @@ public final class ResolveLock implements Command<ResolveLockResponse> {
   @Override
   public ResolveLockResponse run(MvccTxn txn) {
     for (Key key : keys) {
-      var error = explicitKeys ? resolveExplicit(txn, key) : resolveScanned(txn, key);
+      var error = explicitKeys && !isQuery() ? resolveExplicit(txn, key) : resolveScanned(txn, key);
       if (error != null) {
         txn.discardChanges();
         return errorResponse(error);
       }
     }
     return ResolveLockResponse.getDefaultInstance();
+  }
+
+  /// A query ignores the outcomes that it is given, and touches only prewritten locks.
+  private boolean isQuery() {
+    return decisions.trust() == TxnDecisions.Trust.QUERY;
   }
 
   private @Nullable KeyError resolveExplicit(MvccTxn txn, Key key) {
@@ -73,7 +86,10 @@ public final class ResolveLock implements Command<ResolveLockResponse> {
     }
     for (var holder : lock.holders()) {
       Long commitTs = commits.get(holder.startTs());
-      var error = commitTs == null ? null : resolve(txn, key, holder.startTs(), commitTs);
+      var error =
+          commitTs == null || (isQuery() && holder.isPessimistic())
+              ? null
+              : resolve(txn, key, holder.startTs(), isQuery() ? 0 : commitTs);
       if (error != null) {
         return error;
       }
@@ -81,14 +97,17 @@ public final class ResolveLock implements Command<ResolveLockResponse> {
     return null;
   }
 
-  private static @Nullable KeyError resolve(MvccTxn txn, Key key, long startTs, long commitTs) {
+  private @Nullable KeyError resolve(MvccTxn txn, Key key, long startTs, long commitTs) {
     if (commitTs != 0) {
       return new CommitAction(txn, startTs, commitTs).commit(key);
     }
-    return new RollbackAction(txn, startTs).rollBack(key, 0, false)
-            instanceof RollbackAction.Outcome.Committed(var version)
-        ? KeyErrors.committed(key, startTs, version)
-        : null;
+    // A scanned primary key is skipped if it has been committed since the scan.
+    var action = new RollbackAction(txn, startTs, decisions, explicitKeys ? keys : List.of(key));
+    return switch (action.rollBack(key, 0, false)) {
+      case RollbackAction.Outcome.Done _, RollbackAction.Outcome.LockCommitted _ -> null;
+      case RollbackAction.Outcome.Committed(long ts) -> KeyErrors.committed(key, startTs, ts);
+      case RollbackAction.Outcome.Refused(var error) -> error;
+    };
   }
 
   @Override

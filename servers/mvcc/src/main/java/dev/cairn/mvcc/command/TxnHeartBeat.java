@@ -7,7 +7,8 @@ import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.TxnHeartBeatRequest;
 import kvproto.kvrpcpb.TxnHeartBeatResponse;
 
-/// Extends the TTL of a transaction's primary lock to at least the requested value.
+/// Extends the TTL of a transaction's primary lock to at least the requested value. A pessimistic
+/// transaction that GC has passed cannot commit, so its locks are left to expire.
 public final class TxnHeartBeat implements Command<TxnHeartBeatResponse> {
   private final TxnHeartBeatRequest request;
   private final Key primary;
@@ -27,6 +28,10 @@ public final class TxnHeartBeat implements Command<TxnHeartBeatResponse> {
     var lock = txn.lock(primary, request.getStartVersion());
     if (lock == null || lock.startTs() != request.getStartVersion()) {
       return errorResponse(KeyErrors.txnNotFound(primary, request.getStartVersion()));
+    }
+    var tooOld = lock.isPessimistic() ? txn.checkSafePoint(primary, lock.startTs()) : null;
+    if (tooOld != null) {
+      return errorResponse(tooOld);
     }
     long ttl = Math.max(lock.ttlMillis(), request.getAdviseLockTtl());
     // Only a pipelined transaction advances min_commit_ts by heartbeat.

@@ -64,7 +64,7 @@ public record BreakRecordingKv(ReplicatedKv kv, BreakRecorder recorder, PairClas
     recorder.run(Cause.RANGE_DELETION, range, 0, change(write), listener);
   }
 
-  /// The same for `destroy`, which deletes this store's part of `range` and bypasses Raft.
+  /// The same for `destroy`, which deletes `range` from this store's Regions.
   public void destroyRange(
       KeyRange range,
       BiConsumer<KeyRange, Consumer<@Nullable RegionError>> destroy,

@@ -59,7 +59,7 @@ public final class MvccReader implements AutoCloseable {
   private Cursor writeCursor() {
     var cursor = writeCursor;
     if (cursor == null) {
-      cursor = reads.cursor(ColumnFamily.WRITE, range);
+      cursor = reads.searchCursor(ColumnFamily.WRITE, range);
       writeCursor = cursor;
     }
     return cursor;

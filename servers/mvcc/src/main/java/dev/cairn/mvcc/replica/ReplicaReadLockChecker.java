@@ -1,8 +1,6 @@
 package dev.cairn.mvcc.replica;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.cairn.base.bytes.Key;
-import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.ReadGuard;
 import dev.cairn.engine.replicated.ReadIntent;
 import dev.cairn.engine.replicated.Region;
@@ -30,7 +28,7 @@ public final class ReplicaReadLockChecker implements ReadGuard {
     concurrencyManager.updateMaxTs(intent.timestamp());
     var options = MvccReadOptions.snapshot(intent.timestamp());
     for (var range : intent.ranges()) {
-      var overlap = intersection(range, region.range());
+      var overlap = range.overlaps(region.range()) ? range.intersection(region.range()) : null;
       if (overlap == null) {
         continue;
       }
@@ -42,16 +40,6 @@ public final class ReplicaReadLockChecker implements ReadGuard {
       }
     }
     return null;
-  }
-
-  private static @Nullable KeyRange intersection(KeyRange one, KeyRange other) {
-    if (!one.overlaps(other)) {
-      return null;
-    }
-    Key start = one.start().compareTo(other.start()) > 0 ? one.start() : other.start();
-    boolean isShorter =
-        other.end().isEmpty() || (!one.end().isEmpty() && one.end().compareTo(other.end()) < 0);
-    return new KeyRange(start, isShorter ? one.end() : other.end());
   }
 
   /// Converts the serialized lock from the leader to a key error for the client.

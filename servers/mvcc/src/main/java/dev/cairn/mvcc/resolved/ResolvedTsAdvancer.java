@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -35,7 +36,8 @@ import org.slf4j.LoggerFactory;
 ///
 /// Each round scans all locks of the store in one pass; usually only keys being written have one.
 /// Locks in Regions led elsewhere do not count, but are reported to
-/// [dev.cairn.mvcc.read.LockedKeyFilter].
+/// [dev.cairn.mvcc.read.LockedKeyFilter]. A Region with very many locks is scanned only in some
+/// rounds, so that it does not delay the others.
 ///
 /// Leadership is not confirmed here, so the values may be too high just after a leader change. The
 /// store's value is only a hint for choosing a timestamp, and the receiver of a Region's value must
@@ -54,6 +56,9 @@ public final class ResolvedTsAdvancer implements AutoCloseable {
   /// there are many locks.
   private static final int PAUSE_FACTOR = 50;
 
+  /// A Region with more locks is crowded, and so are the keys between two Regions led here.
+  static final int CROWDED_LOCKS = 4_096;
+
   /// A round costs time per Region, so a store that has many Regions but no transactional data
   /// waits one interval for each this many.
   private static final int IDLE_REGIONS_PER_INTERVAL = 100;
@@ -63,6 +68,12 @@ public final class ResolvedTsAdvancer implements AutoCloseable {
   private final Dependencies dependencies;
   private final AtomicLong resolvedTs = new AtomicLong();
   private boolean corruptionLogged;
+
+  /// Until then, rounds skip the crowded Regions.
+  private long nextFullScanNanos;
+
+  private boolean isFullScan;
+  private boolean hasMetCrowded;
 
   /// The advancer's dependencies.
   ///
@@ -88,6 +99,7 @@ public final class ResolvedTsAdvancer implements AutoCloseable {
 
   public ResolvedTsAdvancer(Dependencies dependencies) {
     this.dependencies = dependencies;
+    this.nextFullScanNanos = dependencies.clock().monotonicNanos();
   }
 
   /// Schedules a round every second, starting in one second.
@@ -111,9 +123,15 @@ public final class ResolvedTsAdvancer implements AutoCloseable {
   /// @param pdTs null if PD did not respond
   private void runRound(@Nullable Long pdTs) {
     long startNanos = dependencies.clock().monotonicNanos();
+    isFullScan = startNanos - nextFullScanNanos >= 0;
+    hasMetCrowded = false;
     var interval = pdTs == null ? INTERVAL : advance(pdTs);
-    var pause =
-        Duration.ofNanos((dependencies.clock().monotonicNanos() - startNanos) * PAUSE_FACTOR);
+    long endNanos = dependencies.clock().monotonicNanos();
+    var pause = Duration.ofNanos((endNanos - startNanos) * PAUSE_FACTOR);
+    if (isFullScan && hasMetCrowded) {
+      nextFullScanNanos = endNanos + pause.toNanos();
+      pause = interval;
+    }
     dependencies
         .loop()
         .schedule(pause.compareTo(interval) > 0 ? pause : interval, this::fetchTimestamp);
@@ -179,7 +197,8 @@ public final class ResolvedTsAdvancer implements AutoCloseable {
     return byRegion;
   }
 
-  /// A flashback in progress counts as a lock, since it commits after its start ts.
+  /// A flashback in progress counts as a lock, since it commits after its start ts. A Region that
+  /// is skipped gets 0.
   private Map<RegionView, Long> oldestStoredLocks(
       List<RegionView> leaderViews, ResolvedTsRound round) {
     var oldest = new HashMap<RegionView, Long>();
@@ -191,7 +210,9 @@ public final class ResolvedTsAdvancer implements AutoCloseable {
     });
     var scan = dependencies.concurrencyManager().lockedKeyFilter().beginScan();
     try (var cursor = leaderViews.getFirst().reads().cursor(ColumnFamily.LOCK, KeyRange.ALL)) {
-      for (boolean more = cursor.seekToFirst(); more; more = cursor.next()) {
+      RegionView previous = null;
+      long locks = 0;
+      for (boolean more = cursor.seekToFirst(); more; ) {
         var key = Key.of(cursor.key());
         scan.onLock(key);
         var owner = findRegion(byStart, key);
@@ -199,9 +220,23 @@ public final class ResolvedTsAdvancer implements AutoCloseable {
           var lock = Lock.decode(key, cursor.value());
           oldest.computeIfPresent(owner, (_, timestamp) -> round.limit(timestamp, lock));
         }
+        locks = Objects.equals(owner, previous) ? locks + 1 : 1;
+        previous = owner;
+        hasMetCrowded |= locks > CROWDED_LOCKS;
+        if (isFullScan || locks <= CROWDED_LOCKS) {
+          more = cursor.next();
+        } else {
+          if (owner != null) {
+            oldest.put(owner, 0L);
+          }
+          var nextRegion = byStart.higherKey(key);
+          more = nextRegion != null && cursor.seek(nextRegion.bytes());
+        }
       }
     }
-    scan.finish();
+    if (isFullScan || !hasMetCrowded) {
+      scan.finish();
+    }
     return oldest;
   }
 

@@ -98,7 +98,7 @@ public final class ResolvedTsRound {
   }
 
   /// The locks of the keys in `range`.
-  public static <V> Collection<V> within(NavigableMap<Key, V> locks, KeyRange range) {
+  private static Collection<Lock> within(NavigableMap<Key, Lock> locks, KeyRange range) {
     return (range.end().isEmpty()
             ? locks.tailMap(range.start())
             : locks.subMap(range.start(), range.end()))

@@ -42,6 +42,7 @@ final class ResolvedTsAdvancerTest {
       new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
 
   private final ConcurrencyManager memory = new ConcurrencyManager();
+  private final ManualClock clock = new ManualClock(0, 0);
   private final ManualLoop loop = new ManualLoop();
   private final List<Long> reported = new ArrayList<>();
   private final Map<Key, Long> told = new HashMap<>();
@@ -64,7 +65,7 @@ final class ResolvedTsAdvancerTest {
               () -> CompletableFuture.completedFuture(now),
               regions -> regions.forEach((view, at) -> told.put(view.region().range().start(), at)),
               reported::add,
-              new ManualClock(0, 0),
+              clock,
               loop));
 
   ResolvedTsAdvancerTest() {
@@ -205,6 +206,34 @@ final class ResolvedTsAdvancerTest {
     put(stored("a"), lock(Lock.Kind.PUT, 70).encode());
     advance();
     assertThat(told).isEqualTo(Map.of(Key.EMPTY, 70L, stored("t"), 100L));
+  }
+
+  @Test
+  void aRegionWithVeryManyLocksDoesNotDelayTheOthers() {
+    for (int i = 0; i <= ResolvedTsAdvancer.CROWDED_LOCKS; i++) {
+      put(stored("a" + i), lock(Lock.Kind.PUT, 70).encode());
+    }
+    put(stored("b"), lock(Lock.Kind.PUT, 60).encode());
+    put(stored("x"), lock(Lock.Kind.PUT, 90).encode());
+    var views = leaders.get();
+    leaders =
+        () -> {
+          clock.advance(Duration.ofSeconds(1));
+          return views;
+        };
+    assertThat(advance()).isEqualTo(60);
+    assertThat(loop.timerDelay()).isEqualTo(Duration.ofSeconds(1));
+
+    leaders = () -> views;
+    assertThat(advance()).isEqualTo(60);
+    assertThat(told).isEqualTo(Map.of(Key.EMPTY, 0L, stored("t"), 90L));
+    unlock("x");
+    unlock("b");
+    advance();
+    assertThat(told).containsEntry(stored("t"), 100L);
+
+    clock.advance(Duration.ofSeconds(50));
+    assertThat(advance()).isEqualTo(70);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.cairn.pd.extension;
 
 import dev.cairn.base.env.Env;
+import dev.cairn.net.revocation.Revocations;
 import dev.cairn.pd.api.tls.PdTls;
 import dev.cairn.pd.health.HealthConfig;
 import dev.cairn.pd.metadata.member.Membership;
@@ -22,6 +23,7 @@ public record MemberContext(
     Membership membership,
     Supplier<@Nullable String> leaderPeerAddress,
     PdTls tls,
+    Revocations revocations,
     PrometheusRegistry metrics,
     CurrentTerm currentTerm,
     HealthConfig health,

@@ -2,6 +2,7 @@ package dev.cairn.server.admission;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.engine.replicated.RequestMemory;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Limits the memory of a store's requests: a write from arrival to response, a read's results
@@ -16,10 +17,6 @@ public final class MemoryQuota {
   /// The memory of a request besides its keys and values.
   public static final int OVERHEAD_BYTES = 512;
 
-  /// Copies of a write's bytes in memory while it is in flight: among the request, the log entry,
-  /// the log batch and the messages to followers.
-  public static final int WRITE_COPIES = 3;
-
   private static final long BACKOFF_MILLIS_DEFAULT = 100;
   private static final long BACKOFF_MILLIS_MIN = 10;
   private static final long BACKOFF_MILLIS_MAX = 2_000;
@@ -29,6 +26,7 @@ public final class MemoryQuota {
   private final AtomicLong inFlightBytes = new AtomicLong();
   private final ServiceRate rate;
   private final ShedLoad shed;
+  private volatile Runnable onRelease = () -> {};
 
   /// Admits up to `bytesMax` bytes. `purpose` names the use in rejections.
   public MemoryQuota(String purpose, long bytesMax, Clock clock) {
@@ -44,7 +42,7 @@ public final class MemoryQuota {
   }
 
   private static long writeCost(long bytes) {
-    return bytes * WRITE_COPIES + OVERHEAD_BYTES;
+    return bytes * RequestMemory.WRITE_COPIES + OVERHEAD_BYTES;
   }
 
   /// Admits a write of `bytes`. After true, the caller must call [#releaseWrite] with the same
@@ -65,8 +63,12 @@ public final class MemoryQuota {
 
   /// Reserves `more` for a caller that already holds `held`.
   public boolean tryAcquireMore(long held, long more) {
+    return tryAcquireMore(held, more, bytesMax);
+  }
+
+  boolean tryAcquireMore(long held, long more, long limit) {
     long total = inFlightBytes.addAndGet(more);
-    if (total > bytesMax && total != held + more) {
+    if (total > limit && total != held + more) {
       inFlightBytes.addAndGet(-more);
       return false;
     }
@@ -76,11 +78,12 @@ public final class MemoryQuota {
   public void release(long bytes) {
     inFlightBytes.addAndGet(-bytes);
     rate.recordCompleted(bytes);
+    onRelease.run();
   }
 
-  /// Returns an empty permit for one read. Close it once the response is sent.
-  public MemoryPermit newPermit() {
-    return new MemoryPermit(this);
+  /// Sets what runs after each release. It must not block.
+  void onRelease(Runnable listener) {
+    onRelease = listener;
   }
 
   /// Counts a rejected request, and returns its ServerIsBusy error.

@@ -115,6 +115,10 @@ final class ConfigChecks {
   }
 
   static void checkOtlpEndpoint(String otlpEndpoint) {
+    if (otlpEndpoint.matches("[^/]*//[^/]*@.*")) {
+      throw new IllegalArgumentException(
+          "otlp-endpoint cannot have a user or a password: /config would show it, and the exporter does not send it");
+    }
     if (!otlpEndpoint.isEmpty() && !otlpEndpoint.matches("https?://.+")) {
       throw new IllegalArgumentException(
           "otlp-endpoint must be a URL such as http://host:4318, not \"" + otlpEndpoint + '"');

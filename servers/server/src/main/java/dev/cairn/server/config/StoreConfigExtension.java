@@ -8,6 +8,7 @@ import dev.cairn.base.config.Default;
 import dev.cairn.base.config.Online;
 import dev.cairn.engine.encryption.EncryptionSettings;
 import dev.cairn.multiraft.transport.grpc.LinkSettings;
+import dev.cairn.server.feature.backup.BackupSettings;
 import dev.cairn.server.feature.feed.FeedSettings;
 import dev.cairn.server.feature.importer.ImportSettings;
 import java.time.Duration;
@@ -21,6 +22,7 @@ public record StoreConfigExtension(
     Rocksdb rocksdb,
     FeedSettings changeFeed,
     ImportSettings import_,
+    BackupSettings backup,
     Security security)
     implements ConfigExtension {
   /// Keys of `[raftstore]`.
@@ -51,5 +53,9 @@ public record StoreConfigExtension(
   /// Keys of `[security]`.
   ///
   /// @param encryption Encryption at rest.
-  public record Security(@Online(NEVER) EncryptionSettings encryption) {}
+  /// @param allowPlaintext Whether to listen without TLS on an address other than loopback. Anyone
+  ///   who can reach it can then read, change and destroy all data.
+  public record Security(
+      @Online(NEVER) EncryptionSettings encryption,
+      @Default("false") @Online(NEVER) boolean allowPlaintext) {}
 }

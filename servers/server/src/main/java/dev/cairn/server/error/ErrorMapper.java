@@ -55,10 +55,15 @@ public final class ErrorMapper {
       case RegionError.EntryTooLarge(var region, var size, _) ->
           message.setRaftEntryTooLarge(
               RaftEntryTooLarge.newBuilder().setRegionId(region).setEntrySize(size));
-      // Clients do not retry this error, and a retry would not help.
+      // Clients do not retry these errors, and a retry would not help.
       case RegionError.AnswerTooLarge(var region, var limit) ->
           message.setRaftEntryTooLarge(
               RaftEntryTooLarge.newBuilder().setRegionId(region).setEntrySize(limit));
+      case RegionError.RequestTooLarge(var region, var limit) ->
+          message.setRaftEntryTooLarge(
+              RaftEntryTooLarge.newBuilder().setRegionId(region).setEntrySize(limit));
+      case RegionError.OpenReverseScan _ ->
+          message.setRaftEntryTooLarge(RaftEntryTooLarge.getDefaultInstance());
       case RegionError.ServerBusy(var reason, var backoffMillis, var waitMillis) ->
           message.setServerIsBusy(
               ServerIsBusy.newBuilder()

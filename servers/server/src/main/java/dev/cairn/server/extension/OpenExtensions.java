@@ -6,6 +6,7 @@ import dev.cairn.server.raw.RawRpcs;
 import dev.cairn.server.region.RegionRpcs;
 import dev.cairn.server.txn.TxnRpcs;
 import io.grpc.BindableService;
+import io.grpc.ServerInterceptors;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +46,8 @@ public record OpenExtensions(List<StoreExtension> all, RequestPaths paths) {
   public List<BindableService> services(BindableService... own) {
     var services = new ArrayList<>(List.of(own));
     all.forEach(extension -> services.addAll(extension.services()));
+    var interceptors = all.stream().flatMap(one -> one.interceptors().stream()).toList();
+    services.replaceAll(service -> () -> ServerInterceptors.intercept(service, interceptors));
     return services;
   }
 

@@ -5,6 +5,7 @@ import dev.cairn.server.handler.Rpc;
 import dev.cairn.server.raw.RawRpcs;
 import dev.cairn.server.txn.TxnRpcs;
 import io.grpc.BindableService;
+import io.grpc.ServerInterceptor;
 import java.io.IOException;
 import java.util.List;
 import kvproto.pdpb.StoreStats;
@@ -33,6 +34,11 @@ public interface StoreExtension {
 
   /// Its gRPC services. Calls can arrive before [#start].
   default List<BindableService> services() {
+    return List.of();
+  }
+
+  /// What the calls of all the store's services pass, after authorization.
+  default List<ServerInterceptor> interceptors() {
     return List.of();
   }
 

@@ -7,6 +7,7 @@ import dev.cairn.net.access.AccessControl;
 import dev.cairn.net.access.Caller;
 import dev.cairn.net.access.CertificateNames;
 import dev.cairn.net.access.Permission;
+import dev.cairn.net.channel.AnyKeyspaceState;
 import dev.cairn.net.channel.ClientLabel;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.channel.OnBehalfOf;
@@ -34,13 +35,13 @@ public record CallerNames(@Nullable AccessControl access) implements ServerInter
   private static final int CLIENT_CHARS_MAX = 256;
   private static final CharMatcher CONTROLS = CharMatcher.javaIsoControl();
   private static final Context.Key<Names> NAMES =
-      Context.keyWithDefault("caller", new Names(new Caller("", null), "unknown"));
+      Context.keyWithDefault("caller", new Names(new Caller("", null), "unknown", false));
   private static final Metadata.Key<byte[]> FORWARDED_FOR =
       Metadata.Key.of("cairn-forwarded-for-bin", Metadata.BINARY_BYTE_MARSHALLER);
   private static final Metadata.Key<byte[]> FORWARDED_CLIENT =
       Metadata.Key.of("cairn-forwarded-client-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
-  private record Names(Caller caller, String client) {}
+  private record Names(Caller caller, String client, boolean ignoresKeyspaceStates) {}
 
   /// The certificate name for the call that this thread is serving; empty if there is none.
   public static String current() {
@@ -58,11 +59,19 @@ public record CallerNames(@Nullable AccessControl access) implements ServerInter
     return NAMES.get().client;
   }
 
+  /// Whether the current call has asked for [AnyKeyspaceState], and may do so.
+  public static boolean ignoresKeyspaceStates() {
+    return NAMES.get().ignoresKeyspaceStates;
+  }
+
   /// The headers with which to forward the current call.
   static Metadata forwardingHeaders() {
     var headers = new Metadata();
     headers.put(FORWARDED_FOR, current().getBytes(UTF_8));
     headers.put(FORWARDED_CLIENT, client().getBytes(UTF_8));
+    if (ignoresKeyspaceStates()) {
+      AnyKeyspaceState.addTo(headers);
+    }
     return headers;
   }
 
@@ -86,7 +95,11 @@ public record CallerNames(@Nullable AccessControl access) implements ServerInter
     boolean isFromMember = forwarded != null && session != null && isMember(session);
     var name = forwarded != null && isFromMember ? new String(forwarded, UTF_8) : own;
     var client = name.isEmpty() ? unnamed(headers, address, session == null || isFromMember) : name;
-    var names = new Names(new Caller(name, address), printable(client));
+    boolean ignoresStates =
+        AnyKeyspaceState.isIn(headers)
+            && (access == null
+                || access.role(RouteAuthorizer.identify(access, call)).readable().isAll());
+    var names = new Names(new Caller(name, address), printable(client), ignoresStates);
     return Contexts.interceptCall(Context.current().withValue(NAMES, names), call, headers, next);
   }
 

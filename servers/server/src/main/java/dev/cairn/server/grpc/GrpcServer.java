@@ -3,7 +3,6 @@ package dev.cairn.server.grpc;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.error.Invariant;
-import dev.cairn.net.access.PlaintextWarning;
 import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.FlowWindows;
 import dev.cairn.net.channel.HostPort;
@@ -119,7 +118,6 @@ public final class GrpcServer implements AutoCloseable {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID, "cannot resolve host " + listen.host() + ", set by " + flag);
     }
-    PlaintextWarning.logIfExposed(flag, socket, config.tls);
     var port = new LimitedPort(ConnectionLimit.ofProcess(), flag);
     var connections = new ConnectionTracker(eventLoops.serverChannelType(), port, config.tls);
     var decoding = new RequestDecoding(limits.ofOneMessage(), connections);

@@ -4,8 +4,8 @@ import com.google.protobuf.Message;
 import dev.cairn.base.env.Clock;
 import dev.cairn.server.admission.StoreAdmission;
 import dev.cairn.server.grpc.access.ErrorResponses;
-import dev.cairn.server.handler.AdmittedHandler;
 import dev.cairn.server.handler.ClientObserver;
+import dev.cairn.server.handler.MeteredHandler;
 import dev.cairn.server.handler.RequestLimiter;
 import dev.cairn.server.handler.Rpc;
 import dev.cairn.server.region.HealthFeedbackSource;
@@ -57,7 +57,8 @@ public final class TikvService implements TikvGrpc.AsyncService, BindableService
       Clock clock,
       RequestLimiter limiter,
       ClientObserver clients,
-      StoreAdmission admission) {}
+      StoreAdmission admission,
+      MeteredHandler.Dependencies memory) {}
 
   /// @param onUnexpected receives exceptions that a request threw; the request fails with INTERNAL
   public TikvService(
@@ -79,7 +80,7 @@ public final class TikvService implements TikvGrpc.AsyncService, BindableService
       Rpc.Bound<Q, R> bound, GrpcMetrics metrics) {
     var rpc = bound.rpc();
     var timer = metrics.timer(bound.handler().name(), rpc, emptyResponse(rpc));
-    var handler = AdmittedHandler.of(bound, load.admission(), emptyResponse(rpc));
+    var handler = MeteredHandler.of(bound, load.memory(), load.admission(), emptyResponse(rpc));
     endpoints.put(
         rpc.method().getName(),
         new RpcEndpoint<>(rpc, handler, timer, cluster, load, onUnexpected, emptyResponse(rpc)));
@@ -122,8 +123,9 @@ public final class TikvService implements TikvGrpc.AsyncService, BindableService
             observer.onError(refused.asRuntimeException());
           }
         };
-    return ((ServerMethodDefinition<Q, R>) method)
-        .withServerCallHandler(ServerCalls.asyncUnaryCall(call));
+    return ClientWorkarounds.addTo(
+        ((ServerMethodDefinition<Q, R>) method)
+            .withServerCallHandler(ServerCalls.asyncUnaryCall(call)));
   }
 
   @Override

@@ -2,6 +2,7 @@ package dev.cairn.server.grpc;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.net.txn.RequestSources;
 import java.util.ArrayList;
 import java.util.List;
 import kvproto.kvrpcpb.APIVersion;
@@ -174,18 +175,20 @@ public final class WarmUpRequests {
                         .setCallerStartTs(lastTimestamp)
                         .setCurrentTs(lastTimestamp)));
     var _ = client.send(blocked, /* mayConflict= */ true);
+    // Otherwise the scratch store would ask the real cluster about this transaction.
+    var verified = context.toBuilder().setRequestSource(RequestSources.VERIFIED).build();
     send(
         callers,
         (request, caller) ->
             request.setBatchRollback(
                 BatchRollbackRequest.newBuilder()
-                    .setContext(context)
+                    .setContext(verified)
                     .setStartVersion(caller.startTs)
                     .addKeys(caller.key)),
         (request, caller) ->
             request.setResolveLock(
                 ResolveLockRequest.newBuilder()
-                    .setContext(context)
+                    .setContext(verified)
                     .setStartVersion(caller.startTs)
                     .addKeys(caller.other)));
   }

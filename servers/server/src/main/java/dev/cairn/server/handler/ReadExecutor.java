@@ -11,11 +11,14 @@ import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.engine.replicated.ReplicatedKv;
+import dev.cairn.engine.replicated.RequestMemory;
+import dev.cairn.engine.replicated.RequestRefusedException;
 import dev.cairn.server.admission.FairQueue;
-import dev.cairn.server.admission.MemoryPermit;
+import dev.cairn.server.admission.MemoryAdmission;
 import dev.cairn.server.admission.MemoryQuota;
+import dev.cairn.server.admission.RequestSize;
 import dev.cairn.server.error.ErrorMapper;
-import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -26,10 +29,13 @@ import org.jspecify.annotations.Nullable;
 /// Runs reads without blocking an event loop. Multi-key reads run on the read pool. A point read
 /// runs in place if it hits the block cache, and on the disk pool otherwise.
 ///
+/// A read gets a view that counts what it loads in its [RequestMemory]. If that stops the read, its
+/// response is the error.
+///
 /// @param diskPool runs point reads that miss the cache
 /// @param pool runs multi-key reads
 /// @param load estimates the wait for `pool`
-/// @param quota limits the memory of reads
+/// @param memory limits the memory of reads
 /// @param clock enforces request deadlines
 /// @param queue orders the reads that wait for `pool`
 public record ReadExecutor(
@@ -37,7 +43,7 @@ public record ReadExecutor(
     Loops.Pool diskPool,
     Loops.Pool pool,
     QueueLoad load,
-    MemoryQuota quota,
+    MemoryAdmission memory,
     Clock clock,
     FairQueue queue) {
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -49,20 +55,25 @@ public record ReadExecutor(
       Loops.Pool diskPool,
       Loops.Pool pool,
       QueueLoad load,
-      MemoryQuota quota,
+      MemoryAdmission memory,
       Clock clock) {
-    this(kv, diskPool, pool, load, quota, clock, new FairQueue(pool, clock));
+    this(kv, diskPool, pool, load, memory, clock, new FairQueue(pool, clock));
   }
 
   /// An executor for `other` that shares this one's pools, queue and quota.
   public ReadExecutor withKv(ReplicatedKv other) {
-    return new ReadExecutor(other, diskPool, pool, load, quota, clock, queue);
+    return new ReadExecutor(other, diskPool, pool, load, memory, clock, queue);
+  }
+
+  /// The quota of all requests in flight.
+  public MemoryQuota quota() {
+    return memory.requests();
   }
 
   /// The request-specific part of a multi-key read.
   public interface ReadTask<R> extends ReadTarget<R> {
-    /// Performs the read, adding results to `permit` as they are found.
-    R read(RegionView view, MemoryPermit permit);
+    /// Performs the read. All that it loads from `view` counts in `memory`.
+    R read(RegionView view, RequestMemory memory);
   }
 
   /// Where a read goes, and its response if it cannot be served there.
@@ -81,22 +92,63 @@ public record ReadExecutor(
     }
   }
 
-  /// Reads one key of a granted view. `read` runs a second time after a cache miss.
+  /// Reads one key once the Region grants it. `read` runs a second time after a cache miss.
   public <R> void readKey(
+      RegionContext target,
+      BiFunction<RegionView, Reads, R> read,
+      Function<RegionError, R> onRegionError,
+      ResponseCallback<R> callback) {
+    kv.read(
+        target,
+        outcome -> {
+          switch (outcome) {
+            case ReadOutcome.Refused(var error) -> callback.send(onRegionError.apply(error));
+            case ReadOutcome.Granted(var view) ->
+                readKey(view, RequestMemory.of(target), read, onRegionError, callback);
+          }
+        });
+  }
+
+  private <R> void readKey(
       RegionView view,
-      Function<Reads, R> read,
+      RequestMemory memory,
+      BiFunction<RegionView, Reads, R> read,
       Function<RegionError, R> onRegionError,
       ResponseCallback<R> callback) {
     R response;
     try {
-      response = read.apply(view.cachedReads());
+      var metered = memory.meter(view);
+      response = read.apply(metered, metered.cachedReads());
     } catch (CacheMissException _) {
-      queueDiskRead(() -> read.apply(view.reads()), onRegionError, callback::send);
+      var metered = memory.meter(view);
+      queueDiskRead(() -> read.apply(metered, metered.reads()), onRegionError, callback::send);
       return;
     } catch (CorruptDataException corrupt) {
       response = onRegionError.apply(RegionError.ServerBusy.of(corrupt));
+    } catch (RequestRefusedException refused) {
+      response = onRegionError.apply(refused.error());
     }
     callback.send(response);
+  }
+
+  /// Like [#readKey], for a key that needs a snapshot. It always uses the disk pool.
+  public <R> void readKeyInSnapshot(
+      RegionContext target,
+      BiFunction<RegionView, Reads, R> read,
+      Function<RegionError, R> onRegionError,
+      ResponseCallback<R> callback) {
+    kv.read(
+        target,
+        outcome -> {
+          switch (outcome) {
+            case ReadOutcome.Refused(var error) -> callback.send(onRegionError.apply(error));
+            case ReadOutcome.Granted(var view) -> {
+              var metered = RequestMemory.of(target).meter(view);
+              readSnapshot(
+                  metered, reads -> read.apply(metered, reads), onRegionError, callback::send);
+            }
+          }
+        });
   }
 
   /// Runs a short read on a snapshot of a granted view. It uses the disk pool, and so waits for no
@@ -133,6 +185,8 @@ public record ReadExecutor(
       response = read.get();
     } catch (CorruptDataException corrupt) {
       response = onRegionError.apply(RegionError.ServerBusy.of(corrupt));
+    } catch (RequestRefusedException refused) {
+      response = onRegionError.apply(refused.error());
     } catch (RuntimeException bug) {
       // The disk pool survives an exception, so the request needs a response.
       done.accept(onRegionError.apply(new RegionError.Undetermined("internal error: " + bug)));
@@ -141,25 +195,37 @@ public record ReadExecutor(
     done.accept(response);
   }
 
-  /// Runs `task` on the read pool once the Region grants the read. `bytes` is the request size.
-  public <R> void read(
-      Context context, long bytes, ReadTask<R> task, ResponseCallback<R> callback) {
+  /// Runs `task` on the read pool once the Region grants the read. Its cursors stop it when its
+  /// client has gone or its deadline has passed.
+  public <R> void read(Context context, ReadTask<R> task, ResponseCallback<R> callback) {
+    long startNanos = clock.monotonicNanos();
+    Runnable checkStop =
+        () -> {
+          if (callback.isCancelled() || isPastDeadline(context, startNanos)) {
+            throw new RequestRefusedException(RegionError.ServerBusy.DEADLINE_EXCEEDED);
+          }
+        };
     begin(
         context,
-        bytes,
         task,
+        checkStop,
         callback,
-        (view, permit) -> completeRead(view, task, permit, callback));
+        (view, counted, done) -> done.send(completeRead(view, task, counted)));
   }
 
-  /// Calls `onGranted` on a read thread once the Region grants the read, or else sends an error.
-  /// `onGranted` has to confirm the view, respond and close the permit.
+  /// Performs a read that its Region has granted.
+  public interface GrantedRead<R> {
+    /// Has to confirm the view, and to respond to `done`. It must catch [RequestRefusedException].
+    void run(RegionView view, RequestMemory memory, ResponseCallback<R> done);
+  }
+
+  /// Calls `read` on a read thread once the Region grants it, or else sends an error.
   public <R> void begin(
       Context context,
-      long bytes,
       ReadTarget<R> task,
+      Runnable checkStop,
       ResponseCallback<R> callback,
-      BiConsumer<RegionView, MemoryPermit> onGranted) {
+      GrantedRead<R> read) {
     var redirect = kv.redirect(context.getRegionId());
     if (redirect != null) {
       callback.send(task.regionErrorResponse(redirect));
@@ -171,38 +237,65 @@ public record ReadExecutor(
       callback.send(task.regionErrorResponse(ErrorMapper.regionError(busy)));
       return;
     }
-    var permit = quota.newPermit();
-    if (!permit.tryAdd(bytes + MemoryQuota.OVERHEAD_BYTES)) {
-      callback.send(task.regionErrorResponse(ErrorMapper.regionError(permit.busyError())));
+    var target = task.regionContext(context);
+    var counted = target.stages() == null ? null : target.stages().memory();
+    if (counted != null) {
+      enqueue(
+          context,
+          target,
+          task,
+          callback,
+          view -> read.run(counted.meter(view, checkStop), counted, callback));
       return;
     }
+    // A request of another service than `tikvpb.Tikv`.
+    var permit = memory.newPermit(RequestSize.SMALL);
+    ResponseCallback<R> closing =
+        ResponseCallback.cancellable(
+            callback::isCancelled,
+            response -> {
+              try (permit) {
+                callback.send(response);
+              }
+            });
+    enqueue(
+        context,
+        target,
+        task,
+        closing,
+        view -> read.run(permit.meter(view, checkStop), permit, closing));
+  }
+
+  private <R> void enqueue(
+      Context context,
+      RegionContext target,
+      ReadTarget<R> task,
+      ResponseCallback<R> callback,
+      Consumer<RegionView> onGranted) {
     long startNanos = clock.monotonicNanos();
-    var target = task.regionContext(context);
-    boolean queued =
-        queue.tryExecute(
+    var busy =
+        resume(
             context,
-            load.queued(() -> {
+            () -> {
               if (target.stages() != null) {
                 target.stages().begun();
               }
               if (isPastDeadline(context, startNanos)) {
-                finish(task.regionErrorResponse(ErrorMapper.deadlineExceeded()), permit, callback);
-              } else {
-                kv.read(
-                    target,
-                    outcome -> {
-                      switch (outcome) {
-                        case ReadOutcome.Refused(var error) ->
-                            finish(task.regionErrorResponse(error), permit, callback);
-                        case ReadOutcome.Granted(var view) -> onGranted.accept(view, permit);
-                      }
-                    });
+                callback.send(task.regionErrorResponse(ErrorMapper.deadlineExceeded()));
+                return;
               }
-            }));
-    if (!queued) {
-      load.notQueued();
-      var busy = busyError("the read pool's queue is full");
-      finish(task.regionErrorResponse(ErrorMapper.regionError(busy)), permit, callback);
+              kv.read(
+                  target,
+                  outcome -> {
+                    switch (outcome) {
+                      case ReadOutcome.Refused(var error) ->
+                          callback.send(task.regionErrorResponse(error));
+                      case ReadOutcome.Granted(var view) -> onGranted.accept(view);
+                    }
+                  });
+            });
+    if (busy != null) {
+      callback.send(task.regionErrorResponse(ErrorMapper.regionError(busy)));
     }
   }
 
@@ -222,21 +315,16 @@ public record ReadExecutor(
         reason, Math.clamp(wait, BACKOFF_MILLIS_MIN, BACKOFF_MILLIS_MAX), wait);
   }
 
-  private static <R> void completeRead(
-      RegionView view, ReadTask<R> task, MemoryPermit permit, ResponseCallback<R> callback) {
-    try (permit) {
-      R response = task.read(view, permit);
+  private static <R> R completeRead(RegionView view, ReadTask<R> task, RequestMemory memory) {
+    try {
+      R response = task.read(view, memory);
       // After the read: removing a replica deletes files under open snapshots too.
       var removed = view.confirm();
-      callback.send(removed == null ? response : task.regionErrorResponse(removed));
+      return removed == null ? response : task.regionErrorResponse(removed);
     } catch (CorruptDataException corrupt) {
-      callback.send(task.regionErrorResponse(RegionError.ServerBusy.of(corrupt)));
-    }
-  }
-
-  private static <R> void finish(R response, MemoryPermit permit, ResponseCallback<R> callback) {
-    try (permit) {
-      callback.send(response);
+      return task.regionErrorResponse(RegionError.ServerBusy.of(corrupt));
+    } catch (RequestRefusedException refused) {
+      return task.regionErrorResponse(refused.error());
     }
   }
 

@@ -14,7 +14,7 @@ public record ScanRange(Key start, Key end, boolean reverse) {
   /// Returns null if the scan starts inside the Region or at its end key.
   public @Nullable RegionError check(Region region) {
     if (reverse && start.isEmpty()) {
-      return null;
+      return region.range().end().isEmpty() ? null : new RegionError.OpenReverseScan(region.id());
     }
     boolean inRegion =
         region.range().contains(start)

@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import dev.cairn.engine.replicated.RegionError;
 import java.util.function.Consumer;
 import kvproto.kvrpcpb.Context;
+import org.jspecify.annotations.Nullable;
 
 /// Decides whether a request may start a change of user data. Thread-safe; never blocks.
 public interface WriteGuard {
@@ -52,6 +53,17 @@ public interface WriteGuard {
   /// For the writes of services and functions.
   Verdict admit(Context context, WrittenKeys keys);
 
-  /// The row with a handler that first calls [#admit], if its requests start changes.
+  /// Another cluster has the keys after `lastTs`.
+  ///
+  /// @param reason the error for a later read
+  record CutOver(long lastTs, String reason) {}
+
+  /// Null unless some of the keys were cut over.
+  default @Nullable CutOver findCutOver(WrittenKeys keys) {
+    return null;
+  }
+
+  /// The row with a handler that first calls [#admit], if its requests start changes, and that
+  /// refuses reads after a [CutOver].
   <Q extends Message, R extends Message> Rpc.Bound<Q, R> protect(Rpc.Bound<Q, R> row);
 }

@@ -45,7 +45,6 @@ public final class ExpiredPairRemover {
       writer.submit(
           context.toBuilder().setReplicaRead(false).build(),
           new WriteCommand.DeleteExpired(family, skipped.keys, writer.rules().format(), nowSeconds),
-          skipped.bytes,
           _ -> writing.set(false));
     }
   }

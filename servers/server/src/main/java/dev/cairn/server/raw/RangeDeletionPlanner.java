@@ -30,6 +30,7 @@ final class RangeDeletionPlanner implements AutoCloseable {
   private static final int MUTATION_OVERHEAD_BYTES = 16;
 
   private final KeyRange range;
+  private final boolean namesMissingKeys;
   private final TxnValues txnValues;
   private final AscendingKeys writes;
   private final AscendingKeys locks;
@@ -38,7 +39,9 @@ final class RangeDeletionPlanner implements AutoCloseable {
   private final List<Mutation> deletions = new ArrayList<>();
   private long bytes;
 
-  RangeDeletionPlanner(Reads snapshot, KeyRange range) {
+  /// @param namesMissingKeys whether the deletions must also cover keys that do not exist
+  RangeDeletionPlanner(Reads snapshot, KeyRange range, boolean namesMissingKeys) {
+    this.namesMissingKeys = namesMissingKeys;
     var records = new KeyRange(withoutTimestamp(range.start()), range.end());
     this.range = range;
     this.txnValues = new TxnValues(snapshot, records);
@@ -50,7 +53,7 @@ final class RangeDeletionPlanner implements AutoCloseable {
 
   /// Plans the whole range, or as much of its beginning as one request may cover.
   RawOnlyPlan plan(long entryBytesMax) {
-    long bytesTarget = Math.min(PLAN_BYTES_TARGET, entryBytesMax / 2);
+    long bytesTarget = bytesTarget(entryBytesMax);
     var gapStart = range.start();
     int examined = 0;
     for (var key = firstCandidate(gapStart); key != null; key = firstCandidate(key.next())) {
@@ -71,6 +74,32 @@ final class RangeDeletionPlanner implements AutoCloseable {
     return RawOnlyPlan.writing(deletions, null);
   }
 
+  /// The same for `lock` or `write`. It deletes key by key, because the latch does not keep
+  /// transactions from adding a record to a gap.
+  static RawOnlyPlan planAmongRecords(
+      Reads snapshot, ColumnFamily family, KeyRange range, long entryBytesMax) {
+    var deletions = new ArrayList<Mutation>();
+    long bytes = 0;
+    int examined = 0;
+    try (var cursor = snapshot.cursor(family, range)) {
+      for (boolean more = cursor.seekToFirst(); more; more = cursor.next()) {
+        byte[] key = cursor.key();
+        if (!TxnValues.mayContain(family, key)) {
+          deletions.add(new Mutation.Delete(family, key));
+          bytes += key.length + MUTATION_OVERHEAD_BYTES;
+        }
+        if (++examined == EXAMINED_KEYS_MAX || bytes >= bytesTarget(entryBytesMax)) {
+          return RawOnlyPlan.writing(deletions, Key.of(key));
+        }
+      }
+    }
+    return RawOnlyPlan.writing(deletions, null);
+  }
+
+  private static long bytesTarget(long entryBytesMax) {
+    return Math.min(PLAN_BYTES_TARGET, entryBytesMax / 2);
+  }
+
   /// The first key from `from` on that may hold the value of a transaction.
   private @Nullable Key firstCandidate(Key from) {
     var owner = withoutTimestamp(from);
@@ -81,6 +110,10 @@ final class RangeDeletionPlanner implements AutoCloseable {
   }
 
   private void deleteGap(KeyRange gap) {
+    if (namesMissingKeys && !gap.start().equals(gap.end())) {
+      deleteAtOnce(gap);
+      return;
+    }
     var single = new ArrayList<Mutation>();
     int gapBytes = 0;
     for (var key = gapKeys.ceiling(gap.start());

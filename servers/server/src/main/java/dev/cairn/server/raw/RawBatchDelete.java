@@ -35,16 +35,13 @@ final class RawBatchDelete extends NamedHandler<RawBatchDeleteRequest, RawBatchD
       return;
     }
     var deletes = new ArrayList<Mutation>(request.getKeysCount());
-    long bytes = 0;
     for (ByteString wireKey : request.getKeysList()) {
       byte[] key = writer.rules().storedKey(wireKey);
-      bytes += key.length;
       deletes.add(new Mutation.Delete(family, key));
     }
     writer.submit(
         request.getContext(),
         new WriteCommand.Mutate(deletes),
-        bytes,
         result -> callback.send(toResponse(result)));
   }
 

@@ -2,16 +2,16 @@ package dev.cairn.server.raw;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.engine.ColumnFamily;
-import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.engine.replicated.RequestMemory;
 import dev.cairn.mvcc.read.TxnValues;
 import dev.cairn.net.channel.WireBytes;
-import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.RegionRequests;
 import dev.cairn.server.handler.ResponseCallback;
+import dev.cairn.server.handler.ResponseItems;
 import java.util.ArrayList;
 import kvproto.errorpb.Error;
 import kvproto.kvrpcpb.KvPair;
@@ -39,17 +39,13 @@ final class RawBatchGet extends NamedHandler<RawBatchGetRequest, RawBatchGetResp
       callback.send(RawBatchGetResponse.newBuilder().addPairs(ErrorPairs.failed(text)).build());
       return;
     }
-    readExecutor.read(
-        request.getContext(),
-        request.getSerializedSize(),
-        new BatchGetTask(request, family, rules),
-        callback);
+    readExecutor.read(request.getContext(), new BatchGetTask(request, family, rules), callback);
   }
 
   private record BatchGetTask(RawBatchGetRequest request, ColumnFamily family, RawRules rules)
       implements ReadExecutor.ReadTask<RawBatchGetResponse> {
     @Override
-    public RawBatchGetResponse read(RegionView view, MemoryPermit permit) {
+    public RawBatchGetResponse read(RegionView view, RequestMemory memory) {
       var keys = new ArrayList<byte[]>(request.getKeysCount());
       for (ByteString wireKey : request.getKeysList()) {
         byte[] key = rules.storedKey(wireKey);
@@ -61,33 +57,27 @@ final class RawBatchGet extends NamedHandler<RawBatchGetRequest, RawBatchGetResp
       }
       try (var snapshot = view.snapshot();
           var txnValues = new TxnValues(snapshot, view.region().range())) {
-        boolean hides = rules.hidesTxnValues(request.getContext(), family);
-        var response = RawBatchGetResponse.newBuilder();
+        boolean hides = rules.hidesTxnData();
+        var pairs =
+            new ResponseItems<KvPair>(
+                memory,
+                RegionRequests.responseBytesMax(request.getContext(), rules.responseBytesMax()));
         long now = rules.nowSeconds();
-        long bytes = 0;
         for (int i = 0; i < keys.size(); i++) {
           byte[] stored =
-              hides && txnValues.contains(keys.get(i)) ? null : snapshot.get(family, keys.get(i));
+              hides && txnValues.contains(family, keys.get(i))
+                  ? null
+                  : snapshot.get(family, keys.get(i));
           view.countRead(keys.get(i), ReadExecutor.bytesRead(keys.get(i), stored));
           if (stored != null && rules.format().isLive(stored, now)) {
-            bytes += stored.length + RawPairCollector.PAIR_OVERHEAD_BYTES;
-            long limit =
-                RegionRequests.responseBytesMax(request.getContext(), rules.responseBytesMax());
-            if (bytes > limit) {
-              return regionErrorResponse(
-                  ErrorMapper.regionError(
-                      new RegionError.AnswerTooLarge(view.region().id(), limit)));
-            }
-            if (!permit.tryAdd(stored.length + RawPairCollector.PAIR_MEMORY_BYTES)) {
-              return regionErrorResponse(ErrorMapper.regionError(permit.busyError()));
-            }
-            response.addPairs(
+            pairs.add(
                 KvPair.newBuilder()
                     .setKey(request.getKeys(i))
-                    .setValue(WireBytes.wrap(rules.format().value(stored))));
+                    .setValue(WireBytes.wrap(rules.format().value(stored)))
+                    .build());
           }
         }
-        return response.build();
+        return RawBatchGetResponse.newBuilder().addAllPairs(pairs.list()).build();
       }
     }
 

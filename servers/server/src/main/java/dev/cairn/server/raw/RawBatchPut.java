@@ -37,8 +37,7 @@ final class RawBatchPut extends NamedHandler<RawBatchPutRequest, RawBatchPutResp
     }
     var puts = new ArrayList<Mutation>(request.getPairsCount());
     var rules = writer.rules();
-    long now = rules.nowSeconds();
-    long bytes = 0;
+    long now = rules.clock().wallMillis();
     for (int i = 0; i < request.getPairsCount(); i++) {
       KvPair pair = request.getPairs(i);
       byte[] key = rules.storedKey(pair.getKey());
@@ -46,13 +45,11 @@ final class RawBatchPut extends NamedHandler<RawBatchPutRequest, RawBatchPutResp
           pair.getCairnExpiry() == 0
               ? rules.storedValue(pair.getValue(), ttl(request, i), now)
               : rules.format().encode(pair.getValue().toByteArray(), pair.getCairnExpiry());
-      bytes += (long) key.length + value.length;
       puts.add(new Mutation.Put(family, key, value));
     }
     writer.submit(
         request.getContext(),
         new WriteCommand.Mutate(puts),
-        bytes,
         result -> callback.send(toResponse(result)));
   }
 

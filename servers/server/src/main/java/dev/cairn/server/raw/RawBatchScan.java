@@ -3,7 +3,7 @@ package dev.cairn.server.raw;
 import com.google.protobuf.ByteString;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.RegionView;
-import dev.cairn.server.admission.MemoryPermit;
+import dev.cairn.engine.replicated.RequestMemory;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ReadExecutor;
@@ -56,10 +56,7 @@ final class RawBatchScan extends NamedHandler<RawBatchScanRequest, RawBatchScanR
       return;
     }
     readExecutor.read(
-        request.getContext(),
-        request.getSerializedSize(),
-        new BatchScanTask(request, family, scans, rules, remover),
-        callback);
+        request.getContext(), new BatchScanTask(request, family, scans, rules, remover), callback);
   }
 
   /// Returns null if a range's bounds contradict the scan direction.
@@ -92,7 +89,7 @@ final class RawBatchScan extends NamedHandler<RawBatchScanRequest, RawBatchScanR
       ExpiredPairRemover remover)
       implements ReadExecutor.ReadTask<RawBatchScanResponse> {
     @Override
-    public RawBatchScanResponse read(RegionView view, MemoryPermit permit) {
+    public RawBatchScanResponse read(RegionView view, RequestMemory memory) {
       for (RawRangeScan scan : scans) {
         var outside = scan.check(view.region());
         if (outside != null) {
@@ -104,17 +101,13 @@ final class RawBatchScan extends NamedHandler<RawBatchScanRequest, RawBatchScanR
           return RawBatchScanResponse.getDefaultInstance();
         }
         var sink =
-            new RawPairCollector(rules, request.getEachLimit(), request.getKeyOnly(), permit);
+            new RawPairCollector(rules, request.getEachLimit(), request.getKeyOnly(), memory);
         for (RawRangeScan scan : scans) {
           sink.nextRange();
-          scan.run(
-              view, snapshot, family, rules.hidesTxnValues(request.getContext(), family), sink);
+          scan.run(view, snapshot, family, rules.hidesTxnData(), sink);
         }
         remover.remove(request.getContext(), family, sink.expired());
-        var refusal = sink.regionError(view.region().id());
-        return refusal != null
-            ? regionErrorResponse(ErrorMapper.regionError(refusal))
-            : RawBatchScanResponse.newBuilder().addAllKvs(sink.pairs()).build();
+        return RawBatchScanResponse.newBuilder().addAllKvs(sink.pairs()).build();
       }
     }
 

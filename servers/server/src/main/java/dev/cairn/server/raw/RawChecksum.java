@@ -4,7 +4,7 @@ import dev.cairn.base.bytes.Crc64;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Cursor;
 import dev.cairn.engine.replicated.RegionView;
-import dev.cairn.server.admission.MemoryPermit;
+import dev.cairn.engine.replicated.RequestMemory;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ReadExecutor;
@@ -45,17 +45,13 @@ final class RawChecksum extends NamedHandler<RawChecksumRequest, RawChecksumResp
       callback.send(RawChecksumResponse.newBuilder().setError(invalid).build());
       return;
     }
-    readExecutor.read(
-        request.getContext(),
-        request.getSerializedSize(),
-        new ChecksumTask(request, rules),
-        callback);
+    readExecutor.read(request.getContext(), new ChecksumTask(request, rules), callback);
   }
 
   private record ChecksumTask(RawChecksumRequest request, RawRules rules)
       implements ReadExecutor.ReadTask<RawChecksumResponse> {
     @Override
-    public RawChecksumResponse read(RegionView view, MemoryPermit permit) {
+    public RawChecksumResponse read(RegionView view, RequestMemory memory) {
       var scans = new ArrayList<RawRangeScan>(request.getRangesCount());
       for (KeyRange range : request.getRangesList()) {
         var scan = RawRangeScan.of(rules, range.getStartKey(), range.getEndKey(), false);
@@ -65,15 +61,11 @@ final class RawChecksum extends NamedHandler<RawChecksumRequest, RawChecksumResp
         }
         scans.add(scan);
       }
+      memory.stream();
       try (var snapshot = view.snapshot()) {
         var sum = new ChecksumSink(rules);
         for (RawRangeScan scan : scans) {
-          scan.run(
-              view,
-              snapshot,
-              ColumnFamily.DEFAULT,
-              rules.hidesTxnValues(request.getContext()),
-              sum);
+          scan.run(view, snapshot, ColumnFamily.DEFAULT, rules.hidesTxnData(), sum);
         }
         return RawChecksumResponse.newBuilder()
             .setChecksum(sum.checksum)
@@ -102,10 +94,10 @@ final class RawChecksum extends NamedHandler<RawChecksumRequest, RawChecksumResp
     }
 
     @Override
-    public boolean accept(Cursor cursor) {
+    public boolean accept(byte[] key, Cursor cursor) {
       byte[] stored = cursor.value();
       if (rules.format().isLive(stored, nowSeconds)) {
-        add(rules.clientKey(cursor.key()), rules.format().value(stored));
+        add(rules.clientKey(key), rules.format().value(stored));
       }
       return true;
     }

@@ -32,16 +32,15 @@ final class RawCompareAndSwap extends NamedHandler<RawCASRequest, RawCASResponse
       return;
     }
     var rules = writer.rules();
-    long now = rules.nowSeconds();
+    long now = rules.clock().wallMillis();
     byte[] key = rules.storedKey(request.getKey());
     byte[] value = rules.storedValue(request.getValue(), request.getTtl(), now);
     byte[] expected =
         request.getPreviousNotExist() ? null : WireBytes.of(request.getPreviousValue());
-    long bytes = (long) key.length + value.length + (expected == null ? 0 : expected.length);
     writer.submit(
         request.getContext(),
-        new WriteCommand.CompareAndSwap(family, key, expected, value, rules.format(), now),
-        bytes,
+        new WriteCommand.CompareAndSwap(
+            family, key, expected, value, rules.format(), RawRules.seconds(now)),
         result -> callback.send(toResponse(result)));
   }
 

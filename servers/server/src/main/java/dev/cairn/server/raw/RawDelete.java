@@ -30,8 +30,7 @@ final class RawDelete extends NamedHandler<RawDeleteRequest, RawDeleteResponse> 
     }
     byte[] key = writer.rules().storedKey(request.getKey());
     var delete = new WriteCommand.Mutate(List.of(new Mutation.Delete(family, key)));
-    writer.submit(
-        request.getContext(), delete, key.length, result -> callback.send(toResponse(result)));
+    writer.submit(request.getContext(), delete, result -> callback.send(toResponse(result)));
   }
 
   private @Nullable String validate(RawDeleteRequest request) {

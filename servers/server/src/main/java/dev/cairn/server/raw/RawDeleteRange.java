@@ -1,19 +1,21 @@
 package dev.cairn.server.raw;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ResponseCallback;
 import java.util.List;
+import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RawDeleteRangeRequest;
 import kvproto.kvrpcpb.RawDeleteRangeResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Handles RawDeleteRange: deletes a range of one Region atomically. An empty end key means the
-/// Region's end. With `cairn_raw_only`, a range with many transactional keys takes several
-/// requests.
+/// Handles RawDeleteRange: deletes a range of one Region. An empty end key means the Region's end.
+/// The deletion is atomic, except in API V1 if the range has many transactional keys, or is in
+/// `lock` or `write`: that takes several writes.
 final class RawDeleteRange extends NamedHandler<RawDeleteRangeRequest, RawDeleteRangeResponse> {
   private final RawWriteExecutor writer;
 
@@ -34,12 +36,28 @@ final class RawDeleteRange extends NamedHandler<RawDeleteRangeRequest, RawDelete
     }
     byte[] start = writer.rules().storedKey(request.getStartKey());
     byte[] end = writer.rules().storedKey(request.getEndKey());
+    delete(request.getContext(), family, start, end, callback);
+  }
+
+  private void delete(
+      Context context,
+      ColumnFamily family,
+      byte[] start,
+      byte[] end,
+      ResponseCallback<RawDeleteRangeResponse> callback) {
     var delete = new WriteCommand.Mutate(List.of(new Mutation.DeleteRange(family, start, end)));
     writer.submit(
-        request.getContext(),
+        context,
         delete,
-        (long) start.length + end.length,
-        result -> callback.send(toResponse(result)));
+        result -> {
+          var last = result.resumeAfter();
+          if (last == null || result.regionError() != null || writer.rules().mayEndEarly(context)) {
+            callback.send(toResponse(result));
+          } else {
+            // Not the key after it, which can be outside the Region.
+            delete(context, family, last.bytes(), end, callback);
+          }
+        });
   }
 
   private @Nullable String validate(RawDeleteRangeRequest request) {
@@ -49,7 +67,7 @@ final class RawDeleteRange extends NamedHandler<RawDeleteRangeRequest, RawDelete
       invalid = rules.validateRange(name(), request.getStartKey(), request.getEndKey());
     }
     // A deletion resumes after a stored key, which can be longer than any key of a client.
-    if (invalid == null && !rules.hidesTxnValues(request.getContext())) {
+    if (invalid == null && !rules.mayEndEarly(request.getContext())) {
       invalid = rules.validateKeySize(request.getStartKey());
     }
     if (invalid == null) {

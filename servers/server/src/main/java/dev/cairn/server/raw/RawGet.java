@@ -1,7 +1,6 @@
 package dev.cairn.server.raw;
 
 import dev.cairn.engine.ColumnFamily;
-import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.read.TxnValues;
@@ -42,39 +41,25 @@ final class RawGet extends NamedHandler<RawGetRequest, RawGetResponse> {
       return;
     }
     byte[] key = rules.storedKey(request.getKey());
-    boolean mayBeHidden =
-        rules.hidesTxnValues(request.getContext(), family) && TxnValues.mayContain(key);
-    readExecutor
-        .kv()
-        .read(
-            RegionRequests.regionContext(request.getContext()),
-            outcome -> read(outcome, family, key, mayBeHidden, callback));
-  }
-
-  private void read(
-      ReadOutcome outcome,
-      ColumnFamily family,
-      byte[] key,
-      boolean mayBeHidden,
-      ResponseCallback<RawGetResponse> callback) {
-    switch (outcome) {
-      case ReadOutcome.Refused(var error) -> callback.send(regionErrorResponse(error));
-      case ReadOutcome.Granted(var view) when mayBeHidden ->
-          readExecutor.readSnapshot(
-              view,
-              snapshot ->
-                  respond(
-                      view,
-                      key,
-                      TxnValues.contains(snapshot, key) ? null : snapshot.get(family, key)),
-              RawGet::regionErrorResponse,
-              callback::send);
-      case ReadOutcome.Granted(var view) ->
-          readExecutor.readKey(
-              view,
-              reads -> respond(view, key, reads.get(family, key)),
-              RawGet::regionErrorResponse,
-              callback);
+    var target = RegionRequests.regionContext(request.getContext());
+    if (rules.hidesTxnData() && TxnValues.mayContain(family, key)) {
+      readExecutor.readKeyInSnapshot(
+          target,
+          (view, snapshot) ->
+              respond(
+                  view,
+                  key,
+                  family != ColumnFamily.DEFAULT || TxnValues.contains(snapshot, key)
+                      ? null
+                      : snapshot.get(family, key)),
+          RawGet::regionErrorResponse,
+          callback);
+    } else {
+      readExecutor.readKey(
+          target,
+          (view, reads) -> respond(view, key, reads.get(family, key)),
+          RawGet::regionErrorResponse,
+          callback);
     }
   }
 

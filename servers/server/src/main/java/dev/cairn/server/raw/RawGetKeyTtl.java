@@ -3,7 +3,6 @@ package dev.cairn.server.raw;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.server.error.ErrorMapper;
@@ -40,32 +39,16 @@ final class RawGetKeyTtl extends NamedHandler<RawGetKeyTTLRequest, RawGetKeyTTLR
       return;
     }
     byte[] key = rules.storedKey(request.getKey());
-    readExecutor
-        .kv()
-        .read(
-            RegionRequests.regionContext(request.getContext()),
-            outcome -> read(outcome, family, key, callback));
+    readExecutor.readKey(
+        RegionRequests.regionContext(request.getContext()),
+        (view, reads) -> read(view, reads, family, key),
+        RawGetKeyTtl::regionErrorResponse,
+        callback);
   }
 
   private @Nullable String validate(RawGetKeyTTLRequest request) {
     String invalid = rules.validateRead(name(), request.getContext(), request.getKey());
     return invalid == null && !rules.format().hasExpiry() ? "get ttl on non-ttl store" : invalid;
-  }
-
-  private void read(
-      ReadOutcome outcome,
-      ColumnFamily family,
-      byte[] key,
-      ResponseCallback<RawGetKeyTTLResponse> callback) {
-    switch (outcome) {
-      case ReadOutcome.Refused(var error) -> callback.send(regionErrorResponse(error));
-      case ReadOutcome.Granted(var view) ->
-          readExecutor.readKey(
-              view,
-              reads -> read(view, reads, family, key),
-              RawGetKeyTtl::regionErrorResponse,
-              callback);
-    }
   }
 
   private RawGetKeyTTLResponse read(RegionView view, Reads reads, ColumnFamily family, byte[] key) {
@@ -79,13 +62,14 @@ final class RawGetKeyTtl extends NamedHandler<RawGetKeyTTLRequest, RawGetKeyTTLR
       return regionErrorResponse(changed);
     }
     view.countRead(key, ReadExecutor.bytesRead(key, stored));
-    long now = rules.nowSeconds();
-    if (stored == null || !rules.format().isLive(stored, now)) {
+    long now = rules.clock().wallMillis();
+    if (stored == null || !rules.format().isLive(stored, RawRules.seconds(now))) {
       return NOT_FOUND;
     }
     long expiry = rules.format().expiry(stored);
     return RawGetKeyTTLResponse.newBuilder()
-        .setTtl(expiry == RawFormat.NEVER ? 0 : expiry - now)
+        .setTtl(RawFormat.remainingTtl(expiry, now))
+        .setCairnExpiry(expiry)
         .build();
   }
 

@@ -7,6 +7,7 @@ import dev.cairn.engine.Reads;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.mvcc.read.TxnValues;
@@ -16,8 +17,8 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// What remains of a raw write when it leaves the values of transactions alone. A deletion skips
-/// them, as it does any missing key. A write that would change one is rejected.
+/// What remains of a raw write when it leaves the data of transactions alone. A deletion skips it,
+/// as it does any missing key. A write that would change it is rejected.
 sealed interface RawOnlyPlan {
   /// See [RawWriteResult] for `resumeAfter`.
   record Write(WriteCommand command, @Nullable Key resumeAfter) implements RawOnlyPlan {}
@@ -25,24 +26,36 @@ sealed interface RawOnlyPlan {
   /// There is nothing to write.
   record Finished(RawWriteResult result) implements RawOnlyPlan {}
 
-  /// Whether a command could change such a value, judging by its keys alone.
+  /// Whether a command could change such data, judging by its keys alone.
   static boolean isNeeded(WriteCommand command) {
     if (command instanceof WriteCommand.Mutate(var mutations, _)) {
       for (var mutation : mutations) {
-        if (mutation.family() == ColumnFamily.DEFAULT
-            && (mutation instanceof Mutation.DeleteRange
-                || TxnValues.mayContain(mutation.firstKey()))) {
+        if (mutation instanceof Mutation.DeleteRange
+            || mayCollide(mutation.family(), mutation.firstKey())) {
           return true;
         }
       }
     }
     return command instanceof WriteCommand.CompareAndSwap swap
-        && swap.family() == ColumnFamily.DEFAULT
-        && TxnValues.mayContain(swap.key());
+        && mayCollide(swap.family(), swap.key());
+  }
+
+  private static boolean mayCollide(ColumnFamily family, byte[] key) {
+    return family == ColumnFamily.DEFAULT
+        ? TxnValues.mayContain(key)
+        : TxnValues.isReserved(family, key);
   }
 
   /// Plans a command for which [#isNeeded] holds. A range deletion must be its only mutation.
-  static RawOnlyPlan of(WriteCommand command, Region region, Reads snapshot, long entryBytesMax) {
+  static RawOnlyPlan of(WriteCommand command, RegionView view, Reads snapshot, long entryBytesMax) {
+    var plan = unconfirmed(command, view, snapshot, entryBytesMax);
+    var changed = view.confirm();
+    return changed == null ? plan : refused(changed);
+  }
+
+  private static RawOnlyPlan unconfirmed(
+      WriteCommand command, RegionView view, Reads snapshot, long entryBytesMax) {
+    var region = view.region();
     if (command instanceof WriteCommand.Mutate(var mutations, _)) {
       for (var mutation : mutations) {
         var outside = RegionRequests.checkKeyInRegion(region, mutation.firstKey());
@@ -51,12 +64,12 @@ sealed interface RawOnlyPlan {
         }
       }
       return mutations.getFirst() instanceof Mutation.DeleteRange deletion
-          ? ofRange(deletion, region, snapshot, entryBytesMax)
+          ? ofRange(deletion, view, snapshot, entryBytesMax)
           : ofKeys(mutations, region, snapshot);
     }
     return command instanceof WriteCommand.CompareAndSwap swap
-            && TxnValues.contains(snapshot, swap.key())
-        ? rejected(swap.key())
+            && (swap.family() != ColumnFamily.DEFAULT || TxnValues.contains(snapshot, swap.key()))
+        ? rejected(swap.family(), swap.key())
         : new Write(command, null);
   }
 
@@ -71,13 +84,18 @@ sealed interface RawOnlyPlan {
   }
 
   private static RawOnlyPlan ofRange(
-      Mutation.DeleteRange deletion, Region region, Reads snapshot, long entryBytesMax) {
+      Mutation.DeleteRange deletion, RegionView view, Reads snapshot, long entryBytesMax) {
+    var region = view.region();
     var end = deletion.end().length == 0 ? region.range().end() : Key.of(deletion.end());
     var range = new KeyRange(Key.of(deletion.start()), end);
     if (!region.range().contains(range)) {
       return refused(new RegionError.KeyNotInRegion(end, region));
     }
-    try (var planner = new RangeDeletionPlanner(snapshot, range)) {
+    if (deletion.family() != ColumnFamily.DEFAULT) {
+      return RangeDeletionPlanner.planAmongRecords(
+          snapshot, deletion.family(), range, entryBytesMax);
+    }
+    try (var planner = new RangeDeletionPlanner(snapshot, range, view.tracksWrites())) {
       return planner.plan(entryBytesMax);
     }
   }
@@ -88,20 +106,27 @@ sealed interface RawOnlyPlan {
     var raw = new ArrayList<Mutation>();
     try (var txnValues = new TxnValues(snapshot, region.range())) {
       for (var mutation : mutations) {
-        if (!txnValues.contains(mutation.firstKey())) {
+        var family = mutation.family();
+        byte[] key = mutation.firstKey();
+        if (mutation instanceof Mutation.Put && TxnValues.isReserved(family, key)) {
+          return rejected(family, key);
+        } else if (!txnValues.contains(family, key)) {
           raw.add(mutation);
-        } else if (mutation instanceof Mutation.Put(var family, var key, var value)
-            && !Arrays.equals(value, snapshot.get(family, key))) {
-          return rejected(key);
+        } else if (mutation instanceof Mutation.Put put
+            && !Arrays.equals(put.value(), snapshot.get(family, key))) {
+          return rejected(family, key);
         }
       }
     }
     return writing(raw, null);
   }
 
-  private static RawOnlyPlan rejected(byte[] key) {
+  private static RawOnlyPlan rejected(ColumnFamily family, byte[] key) {
+    var cause =
+        family == ColumnFamily.DEFAULT
+            ? "holds the value of a transaction"
+            : "is reserved for transactions in the column family " + family.familyName();
     return new Finished(
-        RawWriteResult.rejected(
-            "the raw key " + Key.of(key) + " holds the value of a transaction; use another key"));
+        RawWriteResult.rejected("the raw key " + Key.of(key) + " " + cause + "; use another key"));
   }
 }

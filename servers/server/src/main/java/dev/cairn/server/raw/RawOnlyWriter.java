@@ -1,9 +1,7 @@
 package dev.cairn.server.raw;
 
-import dev.cairn.engine.Reads;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionContext;
-import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.mvcc.concurrency.TxnValueLatch;
 import dev.cairn.server.handler.ReadExecutor;
@@ -36,16 +34,10 @@ record RawOnlyWriter(ReadExecutor reads, TxnValueLatch latch) {
       case ReadOutcome.Granted(var view) ->
           reads.readSnapshot(
               view,
-              snapshot -> plan(view, snapshot, command),
+              snapshot -> RawOnlyPlan.of(command, view, snapshot, reads.kv().entryBytesMax()),
               RawOnlyPlan::refused,
               plan -> execute(plan, target.fencedBy(view), done));
     }
-  }
-
-  private RawOnlyPlan plan(RegionView view, Reads snapshot, WriteCommand command) {
-    var plan = RawOnlyPlan.of(command, view.region(), snapshot, reads.kv().entryBytesMax());
-    var changed = view.confirm();
-    return changed == null ? plan : RawOnlyPlan.refused(changed);
   }
 
   private void execute(RawOnlyPlan plan, RegionContext target, Consumer<RawWriteResult> done) {

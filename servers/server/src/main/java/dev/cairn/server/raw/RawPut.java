@@ -30,13 +30,10 @@ final class RawPut extends NamedHandler<RawPutRequest, RawPutResponse> {
     }
     var rules = writer.rules();
     byte[] key = rules.storedKey(request.getKey());
-    byte[] value = rules.storedValue(request.getValue(), request.getTtl(), rules.nowSeconds());
+    byte[] value =
+        rules.storedValue(request.getValue(), request.getTtl(), rules.clock().wallMillis());
     var put = new WriteCommand.Mutate(List.of(new Mutation.Put(family, key, value)));
-    writer.submit(
-        request.getContext(),
-        put,
-        (long) key.length + value.length,
-        result -> callback.send(toResponse(result)));
+    writer.submit(request.getContext(), put, result -> callback.send(toResponse(result)));
   }
 
   private @Nullable String validate(RawPutRequest request) {

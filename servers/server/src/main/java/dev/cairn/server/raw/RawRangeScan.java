@@ -36,7 +36,7 @@ record RawRangeScan(ScanRange range) {
   }
 
   /// Passes each pair of the range to `sink` until it returns false. `reads` must belong to `view`.
-  void run(RegionView view, Reads reads, ColumnFamily family, boolean hidesTxnValues, Sink sink) {
+  void run(RegionView view, Reads reads, ColumnFamily family, boolean hidesTxnData, Sink sink) {
     var part = range.within(view.region().range());
     if (part == null) {
       return;
@@ -47,10 +47,12 @@ record RawRangeScan(ScanRange range) {
     try (var cursor = reads.cursor(family, part);
         var txnValues = new TxnValues(reads, view.region().range())) {
       boolean more = range.reverse() ? cursor.seekToLast() : cursor.seekToFirst();
-      while (more
-          && ((hidesTxnValues && txnValues.contains(cursor.key()))
-              ? sink.skip(cursor)
-              : sink.accept(cursor))) {
+      while (more) {
+        byte[] key = cursor.key();
+        boolean isHidden = hidesTxnData && txnValues.contains(family, key);
+        if (!(isHidden ? sink.skip(cursor) : sink.accept(key, cursor))) {
+          break;
+        }
         more = range.reverse() ? cursor.previous() : cursor.next();
       }
       if (more && range.reverse()) {
@@ -81,8 +83,8 @@ record RawRangeScan(ScanRange range) {
 
   /// Receives the scanned pairs.
   interface Sink {
-    /// Consumes the pair at the cursor. Returning false ends the scan.
-    boolean accept(Cursor cursor);
+    /// Consumes the pair at the cursor, whose key is `key`. Returning false ends the scan.
+    boolean accept(byte[] key, Cursor cursor);
 
     /// Notes that the pair at the cursor is hidden. Returning false ends the scan.
     default boolean skip(Cursor cursor) {

@@ -72,8 +72,8 @@ public final class RawRpcs {
   private final RawWriteExecutor writer;
   private final ExpiredPairRemover remover;
 
-  /// Writes share the Regions and the memory quota of `reads`. `passedTimestamp` supplies, without
-  /// blocking, a timestamp that PD and the store's own clock have both reached, or 0.
+  /// Writes share the Regions of `reads`. `passedTimestamp` supplies, without blocking, a timestamp
+  /// that PD and the store's own clock have both reached, or 0.
   public RawRpcs(
       ReadExecutor reads,
       RawRules rules,
@@ -82,9 +82,7 @@ public final class RawRpcs {
       TxnValueLatch latch) {
     this.reads = reads;
     this.rules = rules;
-    this.writer =
-        new RawWriteExecutor(
-            reads.kv(), reads.quota(), rules, gate, new RawOnlyWriter(reads, latch));
+    this.writer = new RawWriteExecutor(reads.kv(), rules, gate, new RawOnlyWriter(reads, latch));
     this.remover = new ExpiredPairRemover(writer, passedTimestamp);
   }
 

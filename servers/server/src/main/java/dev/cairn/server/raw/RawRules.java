@@ -44,7 +44,11 @@ public record RawRules(RawFormat format, int keyBytesMax, long responseBytesMax,
 
   /// The current time. Call it once per request.
   public long nowSeconds() {
-    return clock.wallMillis() / MILLIS_PER_SECOND;
+    return seconds(clock.wallMillis());
+  }
+
+  static long seconds(long millis) {
+    return millis / MILLIS_PER_SECOND;
   }
 
   /// Checks the request's API version.
@@ -128,14 +132,16 @@ public record RawRules(RawFormat format, int keyBytesMax, long responseBytesMax,
         : "ttl is not enabled, but get put request with ttl";
   }
 
-  /// Whether the request must leave alone the values of transactions, which only format V1 keeps
-  /// among the raw pairs of `default`.
-  boolean hidesTxnValues(Context context) {
-    return format == RawFormat.V1 && context.getCairnRawOnly();
+  /// Whether requests must leave alone the data of transactions, which only format V1 keeps among
+  /// the raw pairs.
+  public boolean hidesTxnData() {
+    return format == RawFormat.V1;
   }
 
-  boolean hidesTxnValues(Context context, ColumnFamily family) {
-    return family == ColumnFamily.DEFAULT && hidesTxnValues(context);
+  /// Whether the client continues after `cairn_resume_after`. TiKV's clients would take such a
+  /// response for the end of the range.
+  boolean mayEndEarly(Context context) {
+    return hidesTxnData() && context.getCairnRawOnly();
   }
 
   /// The column family that a request names; null if the name is not allowed.
@@ -161,8 +167,8 @@ public record RawRules(RawFormat format, int keyBytesMax, long responseBytesMax,
     return format == RawFormat.V2 ? MemComparable.decode(stored) : stored;
   }
 
-  /// Encodes a value that expires `ttlSeconds` after `nowSeconds`.
-  public byte[] storedValue(ByteString value, long ttlSeconds, long nowSeconds) {
-    return format.encode(WireBytes.of(value), RawFormat.expiry(ttlSeconds, nowSeconds));
+  /// Encodes a value that expires `ttlSeconds` after `nowMillis`, or up to a second later.
+  public byte[] storedValue(ByteString value, long ttlSeconds, long nowMillis) {
+    return format.encode(WireBytes.of(value), RawFormat.expiry(ttlSeconds, nowMillis));
   }
 }

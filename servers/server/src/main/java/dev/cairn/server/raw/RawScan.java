@@ -2,7 +2,7 @@ package dev.cairn.server.raw;
 
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.RegionView;
-import dev.cairn.server.admission.MemoryPermit;
+import dev.cairn.engine.replicated.RequestMemory;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ReadExecutor;
@@ -43,17 +43,14 @@ final class RawScan extends NamedHandler<RawScanRequest, RawScanResponse> {
       return;
     }
     readExecutor.read(
-        request.getContext(),
-        request.getSerializedSize(),
-        new ScanTask(request, family, rules, remover),
-        callback);
+        request.getContext(), new ScanTask(request, family, rules, remover), callback);
   }
 
   private record ScanTask(
       RawScanRequest request, ColumnFamily family, RawRules rules, ExpiredPairRemover remover)
       implements ReadExecutor.ReadTask<RawScanResponse> {
     @Override
-    public RawScanResponse read(RegionView view, MemoryPermit permit) {
+    public RawScanResponse read(RegionView view, RequestMemory memory) {
       var scan =
           RawRangeScan.of(rules, request.getStartKey(), request.getEndKey(), request.getReverse());
       var outside = scan.check(view.region());
@@ -69,21 +66,19 @@ final class RawScan extends NamedHandler<RawScanRequest, RawScanResponse> {
                 rules.forRequest(request.getContext()),
                 request.getLimit(),
                 request.getKeyOnly(),
-                permit);
+                memory);
         var response = RawScanResponse.newBuilder();
         if (request.getCairnForReplication()) {
           scan.runForReplication(view, snapshot, family, rules.format(), sink);
-        } else {
+        } else if (rules.mayEndEarly(request.getContext())) {
           var limited = new SkipLimit(sink);
-          scan.run(
-              view, snapshot, family, rules.hidesTxnValues(request.getContext(), family), limited);
+          scan.run(view, snapshot, family, rules.hidesTxnData(), limited);
           limited.resumeAfter().ifPresent(response::setCairnResumeAfter);
+        } else {
+          scan.run(view, snapshot, family, rules.hidesTxnData(), sink);
         }
         remover.remove(request.getContext(), family, sink.expired());
-        var refusal = sink.regionError(view.region().id());
-        return refusal != null
-            ? regionErrorResponse(ErrorMapper.regionError(refusal))
-            : response.addAllKvs(sink.pairs()).build();
+        return response.addAllKvs(sink.pairs()).build();
       }
     }
 

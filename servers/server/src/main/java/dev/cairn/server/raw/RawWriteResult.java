@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
 /// @param rejection why the write is invalid; if set, nothing was written and `outcome` has no
 ///   meaning
 /// @param resumeAfter the last key that an unfinished range deletion has covered
-record RawWriteResult(WriteOutcome outcome, @Nullable String rejection, @Nullable Key resumeAfter) {
-  static RawWriteResult of(WriteOutcome outcome) {
+public record RawWriteResult(
+    WriteOutcome outcome, @Nullable String rejection, @Nullable Key resumeAfter) {
+  public static RawWriteResult of(WriteOutcome outcome) {
     return new RawWriteResult(outcome, null, null);
   }
 

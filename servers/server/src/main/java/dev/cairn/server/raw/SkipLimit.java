@@ -21,8 +21,8 @@ final class SkipLimit implements RawRangeScan.Sink {
   }
 
   @Override
-  public boolean accept(Cursor cursor) {
-    return sink.accept(cursor);
+  public boolean accept(byte[] key, Cursor cursor) {
+    return sink.accept(key, cursor);
   }
 
   @Override

@@ -12,6 +12,7 @@ import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.GcSafePoints;
 import dev.cairn.engine.replicated.Region;
+import dev.cairn.net.access.BlockFile;
 import dev.cairn.net.recovery.StoreSurvey;
 import dev.cairn.store.region.ApplyState;
 import dev.cairn.store.region.LocalPeerState;
@@ -29,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param hasKeyspaces whether the data is in API V2
 /// @param level the level that the data directory is marked with
-public record Surveyor(Reads engine, RaftLog log, boolean hasKeyspaces, FormatLevel level) {
+public record Surveyor(
+    Reads engine, RaftLog log, boolean hasKeyspaces, FormatLevel level, BlockFile.Contents blocks) {
   private static final Epoch INITIAL_EPOCH = new Epoch(1, 1);
 
   /// What only a serving store knows.
@@ -86,7 +88,8 @@ public record Surveyor(Reads engine, RaftLog log, boolean hasKeyspaces, FormatLe
         scan.keyspaces(),
         level.number(),
         regions,
-        formerRegions);
+        formerRegions,
+        blocks);
   }
 
   /// Returns how many ranges are in corrupt files. Their repair needs PD, so they must not hold up

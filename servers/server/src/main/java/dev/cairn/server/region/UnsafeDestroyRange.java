@@ -14,9 +14,8 @@ import kvproto.kvrpcpb.UnsafeDestroyRangeRequest;
 import kvproto.kvrpcpb.UnsafeDestroyRangeResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Handles UnsafeDestroyRange, the last step of dropping a table: deletes a range that will never
-/// be used again, on this store only, across Regions and bypassing Raft. The client calls every
-/// store.
+/// Handles UnsafeDestroyRange, the last step of dropping a table: deletes a range from all Regions
+/// that have a replica on this store. The client calls every store.
 ///
 /// Keys are transactional and so stored encoded. To limit the damage of a client's mistake, both
 /// bounds are required, and in API V2 they must lie in one keyspace of one mode.

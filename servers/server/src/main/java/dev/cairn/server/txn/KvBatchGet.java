@@ -4,12 +4,12 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.engine.replicated.RequestMemory;
 import dev.cairn.mvcc.command.KeyErrors;
 import dev.cairn.mvcc.command.SafePointCheck;
 import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.read.GetResult;
 import dev.cairn.mvcc.read.PointGetter;
-import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ReadExecutor;
@@ -67,7 +67,7 @@ final class KvBatchGet extends NamedHandler<BatchGetRequest, BatchGetResponse> {
     }
 
     @Override
-    public BatchGetResponse find(RegionView view, MemoryPermit permit) {
+    public BatchGetResponse find(RegionView view, RequestMemory memory) {
       for (Key key : keys) {
         var outside = RegionRequests.checkKeyInRegion(view.region(), key.bytes());
         if (outside != null) {
@@ -79,15 +79,14 @@ final class KvBatchGet extends NamedHandler<BatchGetRequest, BatchGetResponse> {
               request.getContext(), request.getVersion(), request.getNeedCommitTs());
       var pairs =
           new TxnPairCollector(
-              permit,
+              memory,
               RegionRequests.responseBytesMax(
                   request.getContext(), readContext.rules().responseBytesMax()));
       var inMemory =
           readContext.memoryLocks().prepareSnapshotRead(at.timestamp(), view.region().range());
       try (var snapshot = view.snapshot();
           var point = new PointGetter(snapshot, inMemory, readContext.newest(), at, false)) {
-        boolean more = true;
-        for (int i = 0; i < keys.size() && more; i++) {
+        for (int i = 0; i < keys.size(); i++) {
           Key key = keys.get(i);
           var belowSafePoint = SafePointCheck.key(view, key, at.timestamp());
           if (belowSafePoint != null) {
@@ -100,22 +99,15 @@ final class KvBatchGet extends NamedHandler<BatchGetRequest, BatchGetResponse> {
             return keyErrorResponse(error);
           }
           if (error != null) {
-            more = pairs.add(error);
+            pairs.add(error);
           } else if (found instanceof GetResult.Value value) {
-            more = pairs.add(request.getKeys(i), value, request.getNeedCommitTs());
+            pairs.add(request.getKeys(i), value, request.getNeedCommitTs());
             bytes = ReadExecutor.bytesRead(key.bytes(), value.bytes());
           }
           view.countRead(key.bytes(), bytes);
         }
       }
-      var busy = pairs.quotaError();
-      if (busy != null) {
-        return regionErrorResponse(ErrorMapper.regionError(busy));
-      }
-      var failure = pairs.sizeError();
-      return failure != null
-          ? keyErrorResponse(failure)
-          : BatchGetResponse.newBuilder().addAllPairs(pairs.pairs()).build();
+      return BatchGetResponse.newBuilder().addAllPairs(pairs.pairs()).build();
     }
 
     @Override

@@ -2,11 +2,11 @@ package dev.cairn.server.txn;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.engine.replicated.RequestMemory;
 import dev.cairn.mvcc.command.KeyErrors;
 import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.read.GetResult;
 import dev.cairn.mvcc.read.MvccReader;
-import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ReadExecutor;
@@ -38,43 +38,33 @@ final class KvBufferBatchGet extends NamedHandler<BufferBatchGetRequest, BufferB
       callback.send(reader.keyErrorResponse(KeyErrors.abort(invalid)));
       return;
     }
-    readContext
-        .readExecutor()
-        .read(request.getContext(), request.getSerializedSize(), reader, callback);
+    readContext.readExecutor().read(request.getContext(), reader, callback);
   }
 
   private record BufferGetTask(BufferBatchGetRequest request, List<Key> keys, long responseBytesMax)
       implements TxnReadContext.TxnReadTask<BufferBatchGetResponse> {
     @Override
-    public BufferBatchGetResponse find(RegionView view, MemoryPermit permit) {
+    public BufferBatchGetResponse find(RegionView view, RequestMemory memory) {
       for (Key key : keys) {
         var outside = RegionRequests.checkKeyInRegion(view.region(), key.bytes());
         if (outside != null) {
           return regionErrorResponse(ErrorMapper.regionError(outside));
         }
       }
-      var pairs = new TxnPairCollector(permit, responseBytesMax);
+      var pairs = new TxnPairCollector(memory, responseBytesMax);
       // Needs a snapshot: a later flush may replace a lock and its value between the two reads.
       try (var snapshot = view.snapshot();
           var versions = new MvccReader(snapshot)) {
-        boolean more = true;
-        for (int i = 0; i < keys.size() && more; i++) {
+        for (int i = 0; i < keys.size(); i++) {
           Key key = keys.get(i);
           byte[] written = versions.bufferedValue(key, request.getVersion());
           if (written != null) {
-            more = pairs.add(request.getKeys(i), new GetResult.Value(written, 0), false);
+            pairs.add(request.getKeys(i), new GetResult.Value(written, 0), false);
           }
           view.countRead(key.bytes(), ReadExecutor.bytesRead(key.bytes(), written));
         }
       }
-      var busy = pairs.quotaError();
-      if (busy != null) {
-        return regionErrorResponse(ErrorMapper.regionError(busy));
-      }
-      var failure = pairs.sizeError();
-      return failure != null
-          ? keyErrorResponse(failure)
-          : BufferBatchGetResponse.newBuilder().addAllPairs(pairs.pairs()).build();
+      return BufferBatchGetResponse.newBuilder().addAllPairs(pairs.pairs()).build();
     }
 
     @Override

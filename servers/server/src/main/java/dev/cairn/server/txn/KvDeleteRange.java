@@ -1,36 +1,43 @@
 package dev.cairn.server.txn;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.Reads;
 import dev.cairn.engine.replicated.Mutation;
+import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.engine.replicated.ReadOutcome;
+import dev.cairn.engine.replicated.RegionContext;
+import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteOutcome;
-import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.NamedHandler;
+import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.RegionRequests;
 import dev.cairn.server.handler.ResponseCallback;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import kvproto.kvrpcpb.DeleteRangeRequest;
 import kvproto.kvrpcpb.DeleteRangeResponse;
 import org.jspecify.annotations.Nullable;
 
 /// Handles KvDeleteRange: atomically deletes all values, versions and locks in a range of one
-/// Region. The range must be out of use, because readers at older timestamps lose its data too.
+/// Region. The range must be out of use, because readers at older timestamps lose its data too. In
+/// API V1 the raw pairs of `default` stay, and a range with very many long values takes several
+/// writes.
 final class KvDeleteRange extends NamedHandler<DeleteRangeRequest, DeleteRangeResponse> {
-  private static final List<ColumnFamily> FAMILIES =
-      List.of(ColumnFamily.LOCK, ColumnFamily.WRITE, ColumnFamily.DEFAULT);
-
   private final ReplicatedKv kv;
-  private final MemoryQuota quota;
+  private final ReadExecutor reads;
   private final TxnRules rules;
 
-  KvDeleteRange(ReplicatedKv kv, MemoryQuota quota, TxnRules rules) {
+  KvDeleteRange(ReplicatedKv kv, ReadExecutor reads, TxnRules rules) {
     super("kv_delete_range", DeleteRangeRequest::getContext);
     this.kv = kv;
-    this.quota = quota;
+    this.reads = reads;
     this.rules = rules;
   }
 
@@ -43,24 +50,90 @@ final class KvDeleteRange extends NamedHandler<DeleteRangeRequest, DeleteRangeRe
           DeleteRangeResponse.newBuilder().setError(invalid == null ? "" : invalid).build());
       return;
     }
-    long bytes = request.getSerializedSize();
-    if (!quota.tryAcquireWrite(bytes)) {
-      callback.send(toResponse(new WriteOutcome.Refused(quota.busyError())));
+    var bounds =
+        rules.range(request.getContext(), request.getStartKey(), request.getEndKey(), false);
+    var range = new KeyRange(bounds.start(), bounds.end());
+    var leader = RegionRequests.leaderContext(request.getContext());
+    Consumer<DeleteRangeResponse> respond = callback::send;
+    if (rules.format() != RawFormat.V1) {
+      delete(leader, range, List.of(deletion(ColumnFamily.DEFAULT, range)), respond);
       return;
     }
-    var range =
-        rules.range(request.getContext(), request.getStartKey(), request.getEndKey(), false);
-    var deletes = new ArrayList<Mutation>();
-    for (var family : FAMILIES) {
-      deletes.add(new Mutation.DeleteRange(family, range.start().bytes(), range.end().bytes()));
-    }
-    kv.write(
-        RegionRequests.leaderContext(request.getContext()),
-        new WriteCommand.Mutate(deletes),
-        outcome -> {
-          quota.releaseWrite(bytes);
-          callback.send(toResponse(outcome));
+    deleteAmongRawPairs(leader, range, respond);
+  }
+
+  private void deleteAmongRawPairs(
+      RegionContext leader, KeyRange range, Consumer<DeleteRangeResponse> respond) {
+    kv.read(
+        leader,
+        read -> {
+          switch (read) {
+            case ReadOutcome.Refused(var error) -> respond.accept(refusal(error));
+            case ReadOutcome.Granted(var view) ->
+                reads.<Runnable>readSnapshot(
+                    view,
+                    snapshot -> plan(view, snapshot, leader, range, respond),
+                    error -> () -> respond.accept(refusal(error)),
+                    Runnable::run);
+          }
         });
+  }
+
+  /// Returns the next step. The write refuses a range that is not within the Region.
+  private Runnable plan(
+      RegionView view,
+      Reads snapshot,
+      RegionContext leader,
+      KeyRange range,
+      Consumer<DeleteRangeResponse> respond) {
+    var own = view.region().range();
+    var inRegion =
+        range.end().isEmpty() && own.contains(range.start())
+            ? new KeyRange(range.start(), own.end())
+            : range;
+    var step =
+        own.contains(inRegion)
+            ? RangeDeletionStep.plan(snapshot, inRegion, kv.entryBytesMax() / 2)
+            : new RangeDeletionStep(List.of(), null);
+    var changed = view.confirm();
+    if (changed != null) {
+      return () -> respond.accept(refusal(changed));
+    }
+    var rest = step.rest();
+    if (rest == null) {
+      return () -> delete(leader.fencedBy(view), range, step.values(), respond);
+    }
+    Consumer<DeleteRangeResponse> next =
+        response -> {
+          if (response.hasRegionError()) {
+            respond.accept(response);
+          } else {
+            deleteAmongRawPairs(leader, new KeyRange(rest, range.end()), respond);
+          }
+        };
+    return () ->
+        delete(leader.fencedBy(view), new KeyRange(range.start(), rest), step.values(), next);
+  }
+
+  private void delete(
+      RegionContext leader,
+      KeyRange range,
+      List<Mutation> values,
+      Consumer<DeleteRangeResponse> respond) {
+    var deletes = new ArrayList<Mutation>();
+    deletes.add(deletion(ColumnFamily.LOCK, range));
+    deletes.add(deletion(ColumnFamily.WRITE, range));
+    deletes.addAll(values);
+    kv.write(
+        leader, new WriteCommand.Mutate(deletes), outcome -> respond.accept(toResponse(outcome)));
+  }
+
+  private static Mutation deletion(ColumnFamily family, KeyRange range) {
+    return new Mutation.DeleteRange(family, range.start().bytes(), range.end().bytes());
+  }
+
+  private static DeleteRangeResponse refusal(RegionError error) {
+    return toResponse(new WriteOutcome.Refused(error));
   }
 
   private @Nullable String validate(DeleteRangeRequest request) {

@@ -109,14 +109,10 @@ final class KvFlashback<Q extends MessageLite, R> extends NamedHandler<Q, R> {
             flashbackRequest.getStartTs(),
             flashbackRequest.getCommitTs());
     var target = RegionRequests.leaderContext(flashbackRequest.getContext());
-    writer.<String>admit(
-        flashbackRequest.getSerializedSize(),
-        done -> {
-          if (!pool.tryExecute(() -> phase.begin(target, goal, done))) {
-            done.accept(new TxnOutcome.Refused<>(writer.quota().busyError()));
-          }
-        },
-        outcome -> callback.send(toResponse(outcome)));
+    if (!pool.tryExecute(
+        () -> phase.begin(target, goal, outcome -> callback.send(toResponse(outcome))))) {
+      callback.send(toResponse(new TxnOutcome.Refused<>(writer.quota().busyError())));
+    }
   }
 
   private R toResponse(TxnOutcome<String> outcome) {

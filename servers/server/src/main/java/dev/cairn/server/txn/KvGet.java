@@ -2,7 +2,6 @@ package dev.cairn.server.txn;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.engine.Reads;
-import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.command.KeyErrors;
@@ -62,30 +61,14 @@ final class KvGet extends NamedHandler<GetRequest, GetResponse> {
   private void get(GetRequest request, Key key, ResponseCallback<GetResponse> callback) {
     readContext
         .readExecutor()
-        .kv()
-        .read(
+        .readKey(
             TxnReadContext.regionContext(
                 request.getContext(),
                 request.getVersion(),
                 List.of(TxnReadContext.pointRange(key))),
-            outcome -> onReadOutcome(outcome, request, key, callback));
-  }
-
-  private void onReadOutcome(
-      ReadOutcome outcome, GetRequest request, Key key, ResponseCallback<GetResponse> callback) {
-    switch (outcome) {
-      case ReadOutcome.Refused(RegionError.ReadHeld(_, var reason)) ->
-          callback.send(failed(ReplicaReadLockChecker.toKeyError(reason)));
-      case ReadOutcome.Refused(var error) -> callback.send(regionErrorResponse(error));
-      case ReadOutcome.Granted(var view) ->
-          readContext
-              .readExecutor()
-              .readKey(
-                  view,
-                  reads -> read(view, reads, request, key),
-                  KvGet::regionErrorResponse,
-                  callback);
-    }
+            (view, reads) -> read(view, reads, request, key),
+            KvGet::regionErrorResponse,
+            callback);
   }
 
   private GetResponse read(RegionView view, Reads reads, GetRequest request, Key key) {
@@ -126,7 +109,9 @@ final class KvGet extends NamedHandler<GetRequest, GetResponse> {
   }
 
   private static GetResponse regionErrorResponse(RegionError error) {
-    return GetResponse.newBuilder().setRegionError(ErrorMapper.regionError(error)).build();
+    return error instanceof RegionError.ReadHeld(_, var reason)
+        ? failed(ReplicaReadLockChecker.toKeyError(reason))
+        : GetResponse.newBuilder().setRegionError(ErrorMapper.regionError(error)).build();
   }
 
   private static GetResponse failed(KeyError error) {

@@ -2,17 +2,21 @@ package dev.cairn.server.txn;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.base.tso.Timestamps;
+import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionContext;
+import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.engine.replicated.RequestMemory;
 import dev.cairn.mvcc.command.KeyErrors;
 import dev.cairn.mvcc.command.SafePointCheck;
 import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.read.GetResult;
 import dev.cairn.mvcc.read.MvccReadOptions;
 import dev.cairn.mvcc.read.MvccScanner;
-import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.error.ErrorMapper;
+import dev.cairn.server.handler.KeyPrefix;
 import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.RegionRequests;
 import dev.cairn.server.handler.RequestHandler;
@@ -20,6 +24,7 @@ import dev.cairn.server.handler.ResponseCallback;
 import dev.cairn.server.handler.ScanRange;
 import java.util.List;
 import kvproto.errorpb.Error;
+import kvproto.kvrpcpb.APIVersion;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.ScanRequest;
@@ -48,7 +53,7 @@ final class KvScan extends NamedHandler<ScanRequest, ScanResponse> {
   public void handle(ScanRequest request, ResponseCallback<ScanResponse> callback) {
     var low = request.getReverse() ? request.getEndKey() : request.getStartKey();
     var high = request.getReverse() ? request.getStartKey() : request.getEndKey();
-    String invalid = readContext.rules().validateRange(name(), request.getContext(), low, high);
+    String invalid = readContext.rules().validateScan(name(), request.getContext(), low, high);
     if (invalid != null) {
       callback.send(errorResponse(KeyErrors.abort(invalid)));
       return;
@@ -79,8 +84,8 @@ final class KvScan extends NamedHandler<ScanRequest, ScanResponse> {
     }
 
     @Override
-    public ScanResponse find(RegionView view, MemoryPermit permit) {
-      var outside = range.check(view.region());
+    public ScanResponse find(RegionView view, RequestMemory memory) {
+      var outside = check(view.region());
       if (outside != null) {
         return regionErrorResponse(ErrorMapper.regionError(outside));
       }
@@ -100,7 +105,7 @@ final class KvScan extends NamedHandler<ScanRequest, ScanResponse> {
                 request,
                 at,
                 new TxnPairCollector(
-                    permit,
+                    memory,
                     RegionRequests.responseBytesMax(
                         request.getContext(), readContext.rules().responseBytesMax())));
         var reader =
@@ -116,6 +121,23 @@ final class KvScan extends NamedHandler<ScanRequest, ScanResponse> {
       }
     }
 
+    /// client-go sends a reverse scan without an upper bound to the first Region instead of the
+    /// last. In API V2 it fills in the end of the keyspace.
+    private @Nullable RegionError check(Region region) {
+      var outside = range.check(region);
+      if (outside == null || !range.reverse()) {
+        return outside;
+      }
+      if (range.start().isEmpty()) {
+        // Cairn's client omits the bound if the Region's end is not a key that it could name.
+        return MemComparable.isEncoded(region.range().end().bytes()) ? outside : null;
+      }
+      boolean startsAtKeyspaceEnd =
+          request.getContext().getApiVersion() == APIVersion.V2
+              && request.getStartKey().size() == KeyPrefix.KEYSPACE_BYTES;
+      return startsAtKeyspaceEnd ? new RegionError.OpenReverseScan(region.id()) : outside;
+    }
+
     private void recordReadStats(RegionView view, KeyRange part, Sink sink) {
       Key last = sink.last;
       var from = part.start();
@@ -129,11 +151,7 @@ final class KvScan extends NamedHandler<ScanRequest, ScanResponse> {
     }
 
     private ScanResponse toResponse(Sink sink) {
-      var busy = sink.pairs.quotaError();
-      if (busy != null) {
-        return regionErrorResponse(ErrorMapper.regionError(busy));
-      }
-      var failure = sink.failure == null ? sink.pairs.sizeError() : sink.failure;
+      var failure = sink.failure;
       return failure != null
           ? keyErrorResponse(failure)
           : ScanResponse.newBuilder().addAllPairs(sink.pairs.pairs()).build();
@@ -178,9 +196,10 @@ final class KvScan extends NamedHandler<ScanRequest, ScanResponse> {
 
     private boolean add(Key key, GetResult found) {
       if (found instanceof GetResult.Value value) {
-        boolean isSample = values % step == 0;
-        values++;
-        return !isSample || pairs.add(TxnProtoConverter.toClientKey(key), value, false);
+        if (values++ % step == 0) {
+          pairs.add(TxnProtoConverter.toClientKey(key), value, false);
+        }
+        return true;
       }
       var error = TxnReadContext.keyError(key, found, at);
       if (error != null
@@ -188,7 +207,10 @@ final class KvScan extends NamedHandler<ScanRequest, ScanResponse> {
         failure = error;
         return false;
       }
-      return error == null || pairs.add(error);
+      if (error != null) {
+        pairs.add(error);
+      }
+      return true;
     }
   }
 }

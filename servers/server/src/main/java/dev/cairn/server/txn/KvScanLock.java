@@ -5,29 +5,27 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.engine.replicated.RequestMemory;
 import dev.cairn.mvcc.command.KeyErrors;
 import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.concurrency.PessimisticLockTable;
-import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.read.LockScan;
 import dev.cairn.mvcc.record.Lock;
-import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ResponseCallback;
+import dev.cairn.server.handler.ResponseItems;
 import dev.cairn.server.handler.ScanRange;
-import java.util.NavigableMap;
 import kvproto.errorpb.Error;
 import kvproto.kvrpcpb.APIVersion;
 import kvproto.kvrpcpb.KeyError;
+import kvproto.kvrpcpb.LockInfo;
 import kvproto.kvrpcpb.ScanLockRequest;
 import kvproto.kvrpcpb.ScanLockResponse;
 
 /// Handles KvScanLock: lists, in key order, the locks in a range of one Region with a start ts up
 /// to `max_version`. GC calls it before advancing the safe point.
 final class KvScanLock extends NamedHandler<ScanLockRequest, ScanLockResponse> {
-  private static final long MEMORY_BYTES = 512;
-
   private final TxnReadContext readContext;
   private final PessimisticLockTable pessimistic;
 
@@ -59,7 +57,7 @@ final class KvScanLock extends NamedHandler<ScanLockRequest, ScanLockResponse> {
         request.getContext(),
         request.getMaxVersion(),
         request.getSerializedSize(),
-        new ScanLockTask(request, range, readContext.memoryLocks(), pessimistic),
+        new ScanLockTask(request, range, readContext, pessimistic),
         callback);
   }
 
@@ -70,33 +68,24 @@ final class KvScanLock extends NamedHandler<ScanLockRequest, ScanLockResponse> {
   private record ScanLockTask(
       ScanLockRequest request,
       ScanRange range,
-      ConcurrencyManager memory,
+      TxnReadContext readContext,
       PessimisticLockTable pessimistic)
       implements TxnReadContext.TxnReadTask<ScanLockResponse> {
     @Override
-    public ScanLockResponse find(RegionView view, MemoryPermit permit) {
+    public ScanLockResponse find(RegionView view, RequestMemory memory) {
       // An empty start key means the start of the Region.
       var outside = range.start().isEmpty() ? null : range.check(view.region());
       if (outside != null) {
         return regionErrorResponse(ErrorMapper.regionError(outside));
       }
       // Updates max_ts, so that no async commit can later choose a commit ts at or below it.
-      memory.updateMaxTs(request.getMaxVersion());
+      readContext.memoryLocks().updateMaxTs(request.getMaxVersion());
       var part = range.within(view.region().range());
-      var response = ScanLockResponse.newBuilder();
+      var locks = new ResponseItems<LockInfo>(memory, readContext.rules().responseBytesMax());
       if (part != null) {
-        for (var entry : locks(view, part).entrySet()) {
-          if (response.getLocksCount() == limit()) {
-            break;
-          }
-          var info = TxnProtoConverter.lockInfo(entry.getKey(), oldHolders(entry.getValue()));
-          if (!permit.tryAdd(info.getSerializedSize() + MEMORY_BYTES)) {
-            return regionErrorResponse(ErrorMapper.regionError(permit.busyError()));
-          }
-          response.addLocks(info);
-        }
+        collect(view, part, locks);
       }
-      return response.build();
+      return ScanLockResponse.newBuilder().addAllLocks(locks.list()).build();
     }
 
     private int limit() {
@@ -105,13 +94,20 @@ final class KvScanLock extends NamedHandler<ScanLockRequest, ScanLockResponse> {
 
     /// Reads in-memory locks first, because a lock leaves memory only once the engine has it.
     /// In-memory async commit locks are newer than the engine's.
-    private NavigableMap<Key, Lock> locks(RegionView view, KeyRange part) {
-      var newer = memory.scanLocks(part);
+    private void collect(RegionView view, KeyRange part, ResponseItems<LockInfo> locks) {
+      var newer = readContext.memoryLocks().scanLocks(part);
       newer.values().removeIf(lock -> !isOldEnough(lock));
       var inMemory = pessimistic.scan(view, part);
-      var locks = LockScan.first(view.reads(), part, inMemory, this::isOldEnough, limit());
-      locks.putAll(newer);
-      return locks;
+      inMemory.putAll(newer);
+      LockScan.run(
+          view.reads(),
+          part,
+          inMemory,
+          this::isOldEnough,
+          (key, lock) -> {
+            locks.add(TxnProtoConverter.lockInfo(key, oldHolders(newer.getOrDefault(key, lock))));
+            return locks.size() < limit();
+          });
     }
 
     /// GC rolls back what the scan reports, so newer holders of a shared lock are left out.

@@ -2,8 +2,8 @@ package dev.cairn.server.txn;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.engine.replicated.RequestMemory;
 import dev.cairn.mvcc.command.TxnProtoConverter;
-import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.RegionRequests;
@@ -35,7 +35,6 @@ final class MvccGetByKey extends NamedHandler<MvccGetByKeyRequest, MvccGetByKeyR
         .readExecutor()
         .read(
             request.getContext(),
-            request.getSerializedSize(),
             new MvccInfoTask(key, request.getCairnLatestChangeOnly()),
             callback);
   }
@@ -43,7 +42,7 @@ final class MvccGetByKey extends NamedHandler<MvccGetByKeyRequest, MvccGetByKeyR
   private record MvccInfoTask(Key key, boolean latestChangeOnly)
       implements TxnReadContext.TxnReadTask<MvccGetByKeyResponse> {
     @Override
-    public MvccGetByKeyResponse find(RegionView view, MemoryPermit permit) {
+    public MvccGetByKeyResponse find(RegionView view, RequestMemory memory) {
       var outside = RegionRequests.checkKeyInRegion(view.region(), key.bytes());
       if (outside != null) {
         return regionErrorResponse(ErrorMapper.regionError(outside));

@@ -4,12 +4,12 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.Snapshot;
 import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.engine.replicated.RequestMemory;
 import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.read.LockScan;
 import dev.cairn.mvcc.read.TxnCursor;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.WriteRecord;
-import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ResponseCallback;
 import java.util.List;
@@ -41,23 +41,21 @@ final class MvccGetByStartTs
     }
     readContext
         .readExecutor()
-        .read(
-            request.getContext(),
-            request.getSerializedSize(),
-            new SearchTask(request.getStartTs()),
-            callback);
+        .read(request.getContext(), new SearchTask(request.getStartTs()), callback);
   }
 
   private record SearchTask(long startTs)
       implements TxnReadContext.TxnReadTask<MvccGetByStartTsResponse> {
     @Override
-    public MvccGetByStartTsResponse find(RegionView view, MemoryPermit permit) {
+    public MvccGetByStartTsResponse find(RegionView view, RequestMemory memory) {
       try (var snapshot = view.snapshot()) {
         var range = view.region().range();
+        memory.stream();
         Key key = firstLockedKey(snapshot, range);
         if (key == null) {
           key = firstWrittenKey(snapshot, range);
         }
+        memory.keepReads();
         return key == null
             ? MvccGetByStartTsResponse.getDefaultInstance()
             : MvccGetByStartTsResponse.newBuilder()

@@ -7,6 +7,7 @@ import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Snapshot;
 import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.read.MvccReader;
+import dev.cairn.mvcc.read.TxnCursor;
 import dev.cairn.mvcc.read.Version;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.StoredKeys;
@@ -28,17 +29,19 @@ final class MvccInfoReader {
       if (lock != null) {
         info.setLock(lock(lock));
       }
-      var version = versions.seekWrite(key, Timestamps.MAX);
-      while (version != null) {
-        info.addWrites(write(version));
-        version = versions.nextOlderWrite(key);
-      }
     }
-    var values =
+    var allVersions =
         new KeyRange(
             Key.of(StoredKeys.version(key, Timestamps.MAX)),
             Key.of(StoredKeys.version(key, 0)).next());
-    try (var cursor = snapshot.cursor(ColumnFamily.DEFAULT, values)) {
+    try (var cursor = TxnCursor.writes(snapshot, allVersions)) {
+      for (boolean more = cursor.seekToFirst(); more; more = cursor.next()) {
+        byte[] versionKey = cursor.key();
+        var record = WriteRecord.decode(versionKey, cursor.value());
+        info.addWrites(write(new Version(StoredKeys.timestamp(versionKey), record)));
+      }
+    }
+    try (var cursor = snapshot.cursor(ColumnFamily.DEFAULT, allVersions)) {
       for (boolean more = cursor.seekToFirst(); more; more = cursor.next()) {
         info.addValues(
             MvccValue.newBuilder()

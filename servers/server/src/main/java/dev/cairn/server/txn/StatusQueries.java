@@ -3,6 +3,9 @@ package dev.cairn.server.txn;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.mvcc.TxnScheduler;
+import dev.cairn.net.txn.LockInfos;
+import dev.cairn.net.txn.RequestSources;
+import dev.cairn.net.txn.TxnStatus;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.ForwardingHandler;
 import dev.cairn.server.handler.RequestHandler;
@@ -12,16 +15,21 @@ import kvproto.kvrpcpb.CheckSecondaryLocksRequest;
 import kvproto.kvrpcpb.CheckSecondaryLocksResponse;
 import kvproto.kvrpcpb.CheckTxnStatusRequest;
 import kvproto.kvrpcpb.CheckTxnStatusResponse;
+import kvproto.kvrpcpb.CleanupRequest;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.LockInfo;
+import kvproto.kvrpcpb.ResolveLockRequest;
 
-/// The forms of CheckTxnStatus and CheckSecondaryLocks for callers that may not write.
+/// The forms of CheckTxnStatus, CheckSecondaryLocks, Cleanup and ResolveLock for callers that may
+/// not write. They decide no transaction. ResolveLock removes the locks of one that is already
+/// decided.
 ///
 /// Clients expect these calls to end an expired transaction, and retry at once if it is still
 /// there. So the responses are also made to slow them down.
 ///
 /// A query may be forwarded to another store, so it is marked in the request itself, by the
-/// `cairn_query_*` fields. A store that does not know them writes nothing either.
+/// `cairn_query_*` fields or its request source. A store that does not know them writes nothing
+/// either.
 public final class StatusQueries {
   /// Delays a response after which clients retry at once, because they expect the lock to be gone.
   public static final Duration RETRY_DELAY = Duration.ofMillis(100);
@@ -55,6 +63,24 @@ public final class StatusQueries {
         .build();
   }
 
+  /// A store that does not know the query finds no Region.
+  static CleanupRequest of(CleanupRequest cleanup) {
+    return cleanup.toBuilder().setContext(marked(cleanup.getContext()).clearRegionId()).build();
+  }
+
+  /// A store that does not know the query refuses its commit ts.
+  static ResolveLockRequest of(ResolveLockRequest resolve) {
+    return resolve.toBuilder()
+        .setContext(marked(resolve.getContext()))
+        .setCommitVersion(1)
+        .clearTxnInfos()
+        .build();
+  }
+
+  private static Context.Builder marked(Context context) {
+    return context.toBuilder().setRequestSource(RequestSources.QUERY);
+  }
+
   static boolean isQuery(CheckSecondaryLocksRequest request) {
     return request.hasCairnQueryRegionId();
   }
@@ -67,7 +93,9 @@ public final class StatusQueries {
   }
 
   /// Adapts the responses of `delegate` to queries.
-  record PrimaryHandler(RequestHandler<CheckTxnStatusRequest, CheckTxnStatusResponse> delegate)
+  record PrimaryHandler(
+      RequestHandler<CheckTxnStatusRequest, CheckTxnStatusResponse> delegate,
+      TxnWriteAdmission write)
       implements ForwardingHandler<CheckTxnStatusRequest, CheckTxnStatusResponse> {
     @Override
     public void handle(
@@ -75,8 +103,35 @@ public final class StatusQueries {
       delegate.handle(
           request,
           request.hasCairnQueryCurrentTs()
-              ? response -> callback.send(asRunning(request, response))
+              ? response -> send(request, asRunning(request, response), callback)
               : callback);
+    }
+
+    /// Checks the secondary keys of an expired async commit, which older clients cannot.
+    private void send(
+        CheckTxnStatusRequest query,
+        CheckTxnStatusResponse running,
+        ResponseCallback<CheckTxnStatusResponse> callback) {
+      var lock = running.getLockInfo();
+      if (!lock.getUseAsyncCommit()
+          || query.getCairnQueryForceSyncCommit()
+          || query.getContext().getRequestSource().equals(RequestSources.VERIFIED)
+          || !LockInfos.hasExpired(lock, query.getCairnQueryCurrentTs())) {
+        callback.send(running);
+        return;
+      }
+      var _ =
+          write
+              .decider()
+              .query(lock)
+              .whenComplete((status, _) -> {
+                if (status instanceof TxnStatus.Decided(long commitTs)) {
+                  callback.send(
+                      CheckTxnStatusResponse.newBuilder().setCommitVersion(commitTs).build());
+                } else {
+                  write.transactions().runAfter(RETRY_DELAY, () -> callback.send(running));
+                }
+              });
     }
 
     /// Reports a transaction that another caller would have rolled back as running.

@@ -1,41 +1,24 @@
 package dev.cairn.server.txn;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.engine.replicated.RegionError;
-import dev.cairn.mvcc.command.KeyErrors;
+import dev.cairn.engine.replicated.RequestMemory;
 import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.read.GetResult;
-import dev.cairn.server.admission.MemoryPermit;
-import java.util.ArrayList;
+import dev.cairn.server.handler.ResponseItems;
 import java.util.List;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.KvPair;
-import org.jspecify.annotations.Nullable;
 
-/// Collects the pairs of a transactional read, within the response size limit and the memory quota.
-/// Clients take a short result to mean that there are no more pairs, so a response that does not
-/// fit fails instead of being truncated. Not thread-safe.
+/// Collects the pairs of a transactional read. Not thread-safe.
 final class TxnPairCollector {
-  /// The maximum encoded size of a pair besides its key and value.
-  private static final long OVERHEAD_BYTES = 64;
-
-  /// The memory of a pair besides its key and value.
-  private static final long MEMORY_BYTES = 192;
-
-  private final MemoryPermit permit;
-  private final long bytesMax;
-  private final List<KvPair> pairs = new ArrayList<>();
+  private final ResponseItems<KvPair> pairs;
   private long bytesRead;
-  private long bytes;
-  private @Nullable RegionError quotaError;
 
-  TxnPairCollector(MemoryPermit permit, long bytesMax) {
-    this.permit = permit;
-    this.bytesMax = bytesMax;
+  TxnPairCollector(RequestMemory memory, long bytesMax) {
+    this.pairs = new ResponseItems<>(memory, bytesMax);
   }
 
-  /// Adds a value. Returns false if the read should stop.
-  boolean add(ByteString key, GetResult.Value found, boolean includeCommitTs) {
+  void add(ByteString key, GetResult.Value found, boolean includeCommitTs) {
     var pair = KvPair.newBuilder().setKey(key);
     if (found.bytes().length > 0) {
       pair.setValue(TxnProtoConverter.wrap(found.bytes()));
@@ -43,23 +26,13 @@ final class TxnPairCollector {
     if (includeCommitTs) {
       pair.setCommitTs(found.commitTs());
     }
-    long size = (long) key.size() + found.bytes().length;
-    bytesRead += size;
-    return add(pair.build(), size);
+    bytesRead += (long) key.size() + found.bytes().length;
+    pairs.add(pair.build());
   }
 
-  /// Adds a key error in place of a pair. Returns false if the read should stop.
-  boolean add(KeyError error) {
-    return add(KvPair.newBuilder().setError(error).build(), error.getSerializedSize());
-  }
-
-  private boolean add(KvPair pair, long size) {
-    pairs.add(pair);
-    bytes += size + OVERHEAD_BYTES;
-    if (!permit.tryAdd(size + MEMORY_BYTES)) {
-      quotaError = permit.busyError();
-    }
-    return quotaError == null && bytes <= bytesMax;
+  /// Adds a key error in place of a pair.
+  void add(KeyError error) {
+    pairs.add(failed(error));
   }
 
   int size() {
@@ -71,21 +44,8 @@ final class TxnPairCollector {
     return bytesRead;
   }
 
-  /// The error if the memory quota ran out, or null.
-  @Nullable RegionError quotaError() {
-    return quotaError;
-  }
-
-  /// The error if the response is too large, or null.
-  @Nullable KeyError sizeError() {
-    return bytes <= bytesMax
-        ? null
-        : KeyErrors.abort(
-            "the response would exceed " + bytesMax + " bytes; request fewer keys at once");
-  }
-
   List<KvPair> pairs() {
-    return pairs;
+    return pairs.list();
   }
 
   /// Builds the single pair of a failed response, where old clients look for the error.

@@ -7,6 +7,7 @@ import dev.cairn.engine.replicated.ReadIntent;
 import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.engine.replicated.RequestMemory;
 import dev.cairn.mvcc.command.KeyErrors;
 import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.read.GetResult;
@@ -14,7 +15,6 @@ import dev.cairn.mvcc.read.LatestWriteCache;
 import dev.cairn.mvcc.read.MvccReadOptions;
 import dev.cairn.mvcc.record.RecordException;
 import dev.cairn.mvcc.replica.ReplicaReadLockChecker;
-import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.RegionRequests;
@@ -41,16 +41,16 @@ public record TxnReadContext(
 
   /// A read that targets the leader by default and turns a corrupt record into a key error.
   public interface TxnReadTask<R> extends ReadExecutor.ReadTask<R> {
-    /// Performs the read, adding results to `permit` as they are found.
-    R find(RegionView view, MemoryPermit permit);
+    /// Performs the read. All that it loads from `view` counts in `memory`.
+    R find(RegionView view, RequestMemory memory);
 
     /// Builds a response that carries only `error`.
     R keyErrorResponse(KeyError error);
 
     @Override
-    default R read(RegionView view, MemoryPermit permit) {
+    default R read(RegionView view, RequestMemory memory) {
       try {
-        return find(view, permit);
+        return find(view, memory);
       } catch (RecordException unreadable) {
         return keyErrorResponse(corruptRecordError(unreadable));
       }
@@ -63,9 +63,14 @@ public record TxnReadContext(
 
     @Override
     default R regionErrorResponse(RegionError error) {
-      return error instanceof RegionError.ReadHeld(_, var reason)
-          ? keyErrorResponse(ReplicaReadLockChecker.toKeyError(reason))
-          : regionErrorResponse(ErrorMapper.regionError(error));
+      return switch (error) {
+        case RegionError.ReadHeld(_, var reason) ->
+            keyErrorResponse(ReplicaReadLockChecker.toKeyError(reason));
+        case RegionError.AnswerTooLarge(_, long limit) ->
+            keyErrorResponse(KeyErrors.responseTooLarge(limit));
+        case RegionError.RequestTooLarge _ -> keyErrorResponse(KeyErrors.abort(error.message()));
+        default -> regionErrorResponse(ErrorMapper.regionError(error));
+      };
     }
   }
 
@@ -79,7 +84,7 @@ public record TxnReadContext(
             bytes,
             error -> callback.send(task.keyErrorResponse(error)),
             error -> callback.send(task.regionErrorResponse(error)));
-    guard.run(checked, () -> readExecutor.read(context, bytes, task, callback));
+    guard.run(checked, () -> readExecutor.read(context, task, callback));
   }
 
   /// The timestamp to validate against PD. A stale read is already bounded by the resolved

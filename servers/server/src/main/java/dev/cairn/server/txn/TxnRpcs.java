@@ -82,17 +82,13 @@ public final class TxnRpcs {
               .batched(Request::getPessimisticRollback, Response.Builder::setPessimisticRollback)
               .withRefusalForm(Refusals::repeatInRegionError)
               .withWeight(Weight.SETTLES_LOCKS),
-          rpc("KvCleanup", txn -> TxnWrites.cleanup(txn.write))
-              .writes((scope, cleanup) -> scope.key(cleanup.getKey()))
-              .batched(Request::getCleanup, Response.Builder::setCleanup)
-              .withWeight(Weight.SETTLES_LOCKS),
           rpc("KvTxnHeartBeat", txn -> TxnWrites.heartBeat(txn.write))
               .writes((scope, heartBeat) -> scope.key(heartBeat.getPrimaryLock()))
               .batched(Request::getTxnHeartBeat, Response.Builder::setTxnHeartBeat)
               .withWeight(Weight.SETTLES_LOCKS),
           rpc(
                   "KvDeleteRange",
-                  txn -> new KvDeleteRange(txn.kv, txn.write.quota(), txn.write.rules()))
+                  txn -> new KvDeleteRange(txn.kv, txn.read.readExecutor(), txn.write.rules()))
               .writes((scope, delete) -> scope.openRange(delete.getStartKey(), delete.getEndKey()))
               .batched(Request::getDeleteRange, Response.Builder::setDeleteRange),
 
@@ -102,8 +98,14 @@ public final class TxnRpcs {
               .batched(Request::getBroadcastTxnStatus, Response.Builder::setBroadcastTxnStatus)
               .withKind(Rpc.Kind.OTHER),
 
-          // Readers send these three when they meet a lock. They have no effect for a caller
+          // Readers send these four when they meet a lock. They decide nothing for a caller
           // without write access; see RequestPolicy.
+          rpc("KvCleanup", txn -> TxnWrites.cleanup(txn.write))
+              .reads((scope, cleanup) -> scope.key(cleanup.getKey()))
+              .batched(Request::getCleanup, Response.Builder::setCleanup)
+              .withKind(Rpc.Kind.WRITE)
+              .withWeight(Weight.SETTLES_LOCKS)
+              .withReadOnlyForm(StatusQueries::of),
           rpc("KvCheckTxnStatus", txn -> TxnWrites.checkTxnStatus(txn.write))
               .reads((scope, check) -> scope.key(check.getPrimaryKey()))
               .batched(Request::getCheckTxnStatus, Response.Builder::setCheckTxnStatus)
@@ -122,7 +124,8 @@ public final class TxnRpcs {
               .batched(Request::getResolveLock, Response.Builder::setResolveLock)
               .withKind(Rpc.Kind.WRITE)
               .withRefusalForm(Refusals::repeatInRegionError)
-              .withWeight(Weight.SETTLES_LOCKS),
+              .withWeight(Weight.SETTLES_LOCKS)
+              .withReadOnlyForm(StatusQueries::of),
 
           // Diagnosis and administration.
           rpc(
@@ -163,12 +166,14 @@ public final class TxnRpcs {
   /// @param pool runs commands that scan a whole Region for locks
   /// @param maxTsLimit bounds the timestamps of requests
   /// @param format decides whether shared locks may be written
+  /// @param decider finds the outcomes of transactions in other Regions
   public record Dependencies(
       TxnScheduler transactions,
       ConcurrencyManager memoryLocks,
       Loops.Pool pool,
       MaxTsLimit maxTsLimit,
-      FormatGate format) {}
+      FormatGate format,
+      TxnDecider decider) {}
 
   /// Writes share the Regions and the memory quota of `reads`.
   public TxnRpcs(ReadExecutor reads, Dependencies dependencies, TxnRules rules) {
@@ -182,7 +187,8 @@ public final class TxnRpcs {
             rules,
             dependencies.pool(),
             read.guard(),
-            dependencies.format());
+            dependencies.format(),
+            dependencies.decider());
     resolver = new RegionLockResolver(kv, transactions);
     flashback = new Flashback(kv, transactions);
   }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 /// |---|---|---|
 /// | V1 | any keys | none |
 /// | V1TTL | none | none |
-/// | V2 | TiDB's keys: `m` or `t`, any | `x`, keyspace(3), any |
+/// | V2 | [TiDB's keys][TidbKeys], which begin with `m` or `t` | `x`, keyspace(3), any |
 ///
 /// In V2 a range must lie within one keyspace or one of TiDB's two prefixes. Without an upper bound
 /// it extends to the end of that.
@@ -53,6 +53,26 @@ public record TxnRules(RawFormat format, int keyBytesMax, long responseBytesMax)
 
   /// Checks the encoded keys of a read.
   @Nullable String validateReads(String command, Context context, Collection<Key> keys) {
+    String invalid = validateModes(command, context, keys);
+    if (invalid != null || !needsTidbKeys(context)) {
+      return invalid;
+    }
+    for (Key key : keys) {
+      byte[] decoded = StoredKeys.clientKey(key);
+      if (!TidbKeys.hasForm(decoded)) {
+        return TidbKeys.refusal(command, decoded);
+      }
+    }
+    return null;
+  }
+
+  private boolean needsTidbKeys(Context context) {
+    return format == RawFormat.V2
+        && context.getApiVersionValue() == APIVersion.V1_VALUE
+        && !TidbKeys.mayUseAnyKey(context);
+  }
+
+  private @Nullable String validateModes(String command, Context context, Collection<Key> keys) {
     String invalid = validateApiVersion(command, context);
     if (invalid != null || format != RawFormat.V2) {
       return invalid;
@@ -67,21 +87,41 @@ public record TxnRules(RawFormat format, int keyBytesMax, long responseBytesMax)
   }
 
   /// Checks the encoded keys of a write.
-  public @Nullable String validateWrites(String command, Context context, Collection<Key> keys) {
+  @Nullable String validateWrites(String command, Context context, Collection<Key> keys) {
     String invalid = validateReads(command, context, keys);
-    for (Key key : keys) {
-      if (invalid == null && decodedLength(key) > keyBytesMax) {
-        invalid = "max key size exceeded, size: " + decodedLength(key) + ", limit: " + keyBytesMax;
-      }
-    }
-    return invalid;
+    return invalid != null ? invalid : validateSizes(keys, keyBytesMax);
+  }
+
+  /// Checks the encoded keys of an import, which may restore any key of TiDB's prefixes.
+  public @Nullable String validateImport(String command, Context context, Collection<Key> keys) {
+    String invalid = validateModes(command, context, keys);
+    return invalid != null ? invalid : validateSizes(keys, keyBytesMax);
   }
 
   /// Checks the encoded keys of a command that acts on existing locks. The store that wrote those
-  /// may allow longer keys than this one.
+  /// may allow more keys than this one.
   @Nullable String validateLockedKeys(String command, Context context, Collection<Key> keys) {
-    return new TxnRules(format, KEY_BYTES_LIMIT, responseBytesMax)
-        .validateWrites(command, context, keys);
+    String invalid = validateModes(command, context, keys);
+    return invalid != null ? invalid : validateSizes(keys, KEY_BYTES_LIMIT);
+  }
+
+  private static @Nullable String validateSizes(Collection<Key> keys, int bytesMax) {
+    for (Key key : keys) {
+      if (decodedLength(key) > bytesMax) {
+        return "max key size exceeded, size: " + decodedLength(key) + ", limit: " + bytesMax;
+      }
+    }
+    return null;
+  }
+
+  /// Checks the unencoded range of a scan. It may begin at the start of one of TiDB's prefixes.
+  @Nullable String validateScan(String command, Context context, ByteString low, ByteString high) {
+    String invalid = validateRange(command, context, low, high);
+    if (invalid != null || !needsTidbKeys(context) || low.size() == 1) {
+      return invalid;
+    }
+    byte[] first = low.toByteArray();
+    return TidbKeys.hasForm(first) ? null : TidbKeys.refusal(command, first);
   }
 
   /// Checks a range of unencoded keys.

@@ -2,12 +2,17 @@ package dev.cairn.server.txn;
 
 import com.google.protobuf.MessageLite;
 import dev.cairn.engine.replicated.RegionContext;
+import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.mvcc.TxnOutcome;
 import dev.cairn.mvcc.command.AcquirePessimisticLock;
+import dev.cairn.mvcc.command.CheckSecondaryLocks;
+import dev.cairn.mvcc.command.CheckTxnStatus;
+import dev.cairn.mvcc.command.Cleanup;
 import dev.cairn.mvcc.command.Command;
 import dev.cairn.mvcc.command.Flush;
 import dev.cairn.mvcc.command.KeyErrors;
 import dev.cairn.mvcc.command.Prewrite;
+import dev.cairn.mvcc.command.QuerySecondaryLocks;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.RegionRequests;
@@ -16,10 +21,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import kvproto.errorpb.Error;
 import kvproto.kvrpcpb.Context;
+import kvproto.kvrpcpb.KeyError;
 import org.jspecify.annotations.Nullable;
 
 /// Handles any transactional write request by running its [Command] on the scheduler.
 final class TxnWriteHandler<Q extends MessageLite, R> extends NamedHandler<Q, R> {
+  private static final long BEFORE_ANY_FLASHBACK = 1;
+
   private final TxnWriteAdmission writer;
   private final Function<Q, Command<R>> command;
   private final Function<Error, R> regionErrorResponse;
@@ -58,6 +66,15 @@ final class TxnWriteHandler<Q extends MessageLite, R> extends NamedHandler<Q, R>
     this.command = command;
     this.regionErrorResponse = regionErrorResponse;
     this.wholeRegion = wholeRegion;
+  }
+
+  /// A Region in a flashback answers these unless they have to write, so that the locks in other
+  /// Regions can be resolved.
+  private static boolean checksStatus(Command<?> command) {
+    return command instanceof CheckTxnStatus
+        || command instanceof Cleanup
+        || command instanceof CheckSecondaryLocks
+        || command instanceof QuerySecondaryLocks;
   }
 
   private static boolean createsLocks(Command<?> command) {
@@ -103,33 +120,47 @@ final class TxnWriteHandler<Q extends MessageLite, R> extends NamedHandler<Q, R>
         .run(
             checked,
             () ->
-                writer.admitCommand(
+                execute(
+                    RegionRequests.leaderContext(requestContext),
+                    request,
                     txnCommand,
-                    request.getSerializedSize(),
-                    done ->
-                        execute(
-                            RegionRequests.leaderContext(requestContext),
-                            request,
-                            txnCommand,
-                            done),
-                    outcome -> callback.send(toResponse(outcome))));
+                    outcome ->
+                        callback.send(
+                            SharedLockErrors.adapt(requestContext, toResponse(outcome)))));
   }
 
   private void execute(
       RegionContext target, Q request, Command<R> txnCommand, Consumer<TxnOutcome<R>> done) {
     var regionCommand = wholeRegion;
-    if (regionCommand == null || !txnCommand.keys().isEmpty()) {
-      writer.transactions().execute(target, txnCommand, done);
+    var awaited = writer.awaitedFormat(txnCommand);
+    if (awaited != null) {
+      done.accept(new TxnOutcome.Refused<>(awaited));
+    } else if (regionCommand == null || !txnCommand.keys().isEmpty()) {
+      writer
+          .transactions()
+          .execute(
+              checksStatus(txnCommand) ? target.at(BEFORE_ANY_FLASHBACK) : target,
+              txnCommand,
+              done);
     } else if (!writer.pool().tryExecute(() -> regionCommand.run(target, request, done))) {
       done.accept(new TxnOutcome.Refused<>(writer.quota().busyError()));
     }
   }
 
+  /// The response that carries only a Region error.
+  R refusal(RegionError error) {
+    return regionErrorResponse.apply(ErrorMapper.regionError(error));
+  }
+
+  /// The response that carries only a key error.
+  R refusal(Q request, KeyError error) {
+    return command.apply(request).errorResponse(error);
+  }
+
   private R toResponse(TxnOutcome<R> outcome) {
     return switch (outcome) {
       case TxnOutcome.Completed<R>(var response) -> response;
-      case TxnOutcome.Refused<R>(var error) ->
-          regionErrorResponse.apply(ErrorMapper.regionError(error));
+      case TxnOutcome.Refused<R>(var error) -> refusal(error);
     };
   }
 }

@@ -1,5 +1,6 @@
 package dev.cairn.server.txn;
 
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.mvcc.RegionLockResolver;
 import dev.cairn.mvcc.command.AcquirePessimisticLock;
 import dev.cairn.mvcc.command.BatchRollback;
@@ -61,32 +62,47 @@ final class TxnWrites {
 
   static RequestHandler<BatchRollbackRequest, BatchRollbackResponse> batchRollback(
       TxnWriteAdmission write) {
-    return new TxnWriteHandler<>(
+    return new RollbackHandler<>(
         write,
-        "kv_batch_rollback",
-        BatchRollbackRequest::getContext,
-        BatchRollback::new,
-        error -> BatchRollbackResponse.newBuilder().setRegionError(error).build());
+        _ -> Timestamps.MAX,
+        decisions ->
+            new TxnWriteHandler<>(
+                write,
+                "kv_batch_rollback",
+                BatchRollbackRequest::getContext,
+                request -> new BatchRollback(request, decisions),
+                error -> BatchRollbackResponse.newBuilder().setRegionError(error).build()));
   }
 
   static RequestHandler<CleanupRequest, CleanupResponse> cleanup(TxnWriteAdmission write) {
-    return new TxnWriteHandler<>(
-        write,
-        "kv_cleanup",
-        CleanupRequest::getContext,
-        Cleanup::new,
-        error -> CleanupResponse.newBuilder().setRegionError(error).build());
+    var handler =
+        new RollbackHandler<CleanupRequest, CleanupResponse>(
+            write,
+            CleanupRequest::getCurrentTs,
+            decisions ->
+                new TxnWriteHandler<>(
+                    write,
+                    "kv_cleanup",
+                    CleanupRequest::getContext,
+                    request -> new Cleanup(request, decisions),
+                    error -> CleanupResponse.newBuilder().setRegionError(error).build()));
+    return new CleanupHandler(handler, write);
   }
 
   static RequestHandler<CheckTxnStatusRequest, CheckTxnStatusResponse> checkTxnStatus(
       TxnWriteAdmission write) {
     return new StatusQueries.PrimaryHandler(
-        new TxnWriteHandler<>(
+        new RollbackHandler<>(
             write,
-            "kv_check_txn_status",
-            CheckTxnStatusRequest::getContext,
-            CheckTxnStatus::new,
-            error -> CheckTxnStatusResponse.newBuilder().setRegionError(error).build()));
+            CheckTxnStatusRequest::getCurrentTs,
+            decisions ->
+                new TxnWriteHandler<>(
+                    write,
+                    "kv_check_txn_status",
+                    CheckTxnStatusRequest::getContext,
+                    request -> new CheckTxnStatus(request, decisions),
+                    error -> CheckTxnStatusResponse.newBuilder().setRegionError(error).build())),
+        write);
   }
 
   static RequestHandler<CheckSecondaryLocksRequest, CheckSecondaryLocksResponse>
@@ -137,14 +153,18 @@ final class TxnWrites {
 
   static RequestHandler<ResolveLockRequest, ResolveLockResponse> resolveLock(
       TxnWriteAdmission write, RegionLockResolver lockResolver) {
-    return new TxnWriteHandler<>(
+    return new RollbackHandler<>(
         write,
-        "kv_resolve_lock",
-        ResolveLockRequest::getContext,
-        ResolveLock::ofKeys,
-        error -> ResolveLockResponse.newBuilder().setRegionError(error).build(),
-        (address, request, done) ->
-            lockResolver.resolve(address, ResolveLock.commits(request), done));
+        _ -> Timestamps.MAX,
+        decisions ->
+            new TxnWriteHandler<>(
+                write,
+                "kv_resolve_lock",
+                ResolveLockRequest::getContext,
+                request -> ResolveLock.ofKeys(request, decisions),
+                error -> ResolveLockResponse.newBuilder().setRegionError(error).build(),
+                (address, request, done) ->
+                    lockResolver.resolve(address, ResolveLock.commits(request), decisions, done)));
   }
 
   static RequestHandler<FlushRequest, FlushResponse> flush(TxnWriteAdmission write) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.testing.ManualClock;
 import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.engine.replicated.RequestMemory;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
@@ -21,11 +22,9 @@ final class MemoryQuotaTest {
   @Test
   void aRejectedRequestCountsAsShedForMemory() {
     var shed = new ShedLoad();
-    try (var permit = new MemoryQuota("requests", 10, clock, shed).newPermit()) {
-      assertThat(permit.tryAdd(10)).isTrue();
-      assertThat(permit.tryAdd(1)).isFalse();
-      assertThat(permit.busyError()).isInstanceOf(RegionError.ServerBusy.class);
-    }
+    var quota = new MemoryQuota("requests", 10, clock, shed);
+
+    assertThat(quota.busyError()).isInstanceOf(RegionError.ServerBusy.class);
     assertThat(shed.total(Bottleneck.MEMORY)).isOne();
   }
 
@@ -48,7 +47,7 @@ final class MemoryQuotaTest {
     var admission = admission(1 << 20);
     assertThat(admission.tryAcquireWrite(1_000)).isTrue();
     assertThat(admission.inFlightBytes())
-        .isEqualTo(1_000L * MemoryQuota.WRITE_COPIES + MemoryQuota.OVERHEAD_BYTES);
+        .isEqualTo(1_000L * RequestMemory.WRITE_COPIES + MemoryQuota.OVERHEAD_BYTES);
   }
 
   @Test
@@ -82,29 +81,5 @@ final class MemoryQuotaTest {
     admission.release(900_000);
     clock.advance(Duration.ofMillis(100));
     assertThat(busy(admission).estimatedWaitMillis()).isZero();
-  }
-
-  @Test
-  void aPermitHoldsMemoryUntilItIsClosed() {
-    var admission = admission(1 << 20);
-    var hold = admission.newPermit();
-    for (int i = 0; i < 1_000; i++) {
-      assertThat(hold.tryAdd(100)).isTrue();
-    }
-    assertThat(admission.inFlightBytes()).isBetween(100_000L, 100_000L + (64 << 10));
-    assertThat(hold.tryAdd(2 << 20)).isFalse();
-    assertThat(admission.inFlightBytes()).isLessThan(200_000);
-    hold.close();
-    hold.close();
-    assertThat(admission.inFlightBytes()).isZero();
-  }
-
-  @Test
-  void aSmallReadReservesOnlyWhatItNeeds() {
-    var admission = admission(1 << 20);
-    var hold = admission.newPermit();
-    assertThat(hold.tryAdd(100)).isTrue();
-    assertThat(admission.inFlightBytes()).isEqualTo(100);
-    hold.close();
   }
 }

@@ -24,6 +24,14 @@ final class StoreServerConfigTest {
   }
 
   @Test
+  void labelsArePrintedInTheOrderOfTheirNames() {
+    var labels = new ConfigSource.Flag("--labels", "server.labels", "f=1,e=1,d=1,c=1,b=1,a=1");
+    var config = ConfigBinder.bind(StoreServerConfig.DEFAULT, ConfigSource.flags(List.of(labels)));
+    assertThat(ConfigText.toToml(config))
+        .containsSubsequence("\"a\" =", "\"b\" =", "\"c\" =", "\"d\" =", "\"e\" =", "\"f\" =");
+  }
+
+  @Test
   void keysMatchTikvServer() {
     var config =
         read(

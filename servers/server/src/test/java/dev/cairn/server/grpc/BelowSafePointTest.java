@@ -9,9 +9,11 @@ import java.util.Map;
 import kvproto.kvrpcpb.BatchGetRequest;
 import kvproto.kvrpcpb.FlashbackToVersionRequest;
 import kvproto.kvrpcpb.Mutation;
+import kvproto.kvrpcpb.Op;
 import kvproto.kvrpcpb.PessimisticLockRequest;
 import kvproto.kvrpcpb.PrepareFlashbackToVersionRequest;
 import kvproto.kvrpcpb.ScanRequest;
+import kvproto.kvrpcpb.TxnHeartBeatRequest;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -40,6 +42,18 @@ final class BelowSafePointTest {
   @Test
   void aPrewriteIsRefused() {
     assertRefused(txn.prewrite(49, "2", "d").getErrors(0).getAbort());
+  }
+
+  @Test
+  void aHeartbeatOfAPessimisticLockIsRefused() {
+    var lock = PessimisticLockRequest.newBuilder().setContext(context()).setPrimaryLock(bytes("e"));
+    lock.addMutationsBuilder().setOp(Op.PessimisticLock).setKey(bytes("e"));
+    store.kv.safePoints = GcSafePoints.of(20);
+    store.client().kvPessimisticLock(lock.setStartVersion(30).setForUpdateTs(30).build());
+    store.kv.safePoints = GcSafePoints.of(50);
+    var beat = TxnHeartBeatRequest.newBuilder().setContext(context()).setPrimaryLock(bytes("e"));
+    beat.setStartVersion(30).setAdviseLockTtl(9_000);
+    assertRefused(store.client().kvTxnHeartBeat(beat.build()).getError().getAbort());
   }
 
   @Test

@@ -203,6 +203,19 @@ final class DownloadTest {
   }
 
   @Test
+  void aRawFileDamagesNoTransaction() {
+    start(RawFormat.V1);
+    client.put(5, LONG, "d");
+
+    assertThat(restore(APIVersion.V1, file("default", version("d", 5), raw("raw"))))
+        .contains("holds the value of a transaction");
+    byte[] amongVersions = Arrays.copyOf(version("d", 7), version("d", 7).length + 1);
+    assertThat(restore(APIVersion.V1, file("write", amongVersions, raw("raw"))))
+        .contains("among a transaction's write records");
+    assertThat(scan(30)).containsExactly("d=" + LONG);
+  }
+
+  @Test
   void aRuleFiltersAndReplacesTimestamps() {
     start(RawFormat.V1);
     var values = file("default", version("e", 19), raw(LONG));

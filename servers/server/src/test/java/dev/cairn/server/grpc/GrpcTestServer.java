@@ -28,6 +28,7 @@ import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.server.admission.BottleneckEstimator;
+import dev.cairn.server.admission.MemoryAdmission;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.admission.ShedLoad;
 import dev.cairn.server.admission.StoreAdmission;
@@ -40,6 +41,7 @@ import dev.cairn.server.feature.coprocessor.CoprocessorExtension;
 import dev.cairn.server.feature.function.FunctionExtension;
 import dev.cairn.server.feature.importer.ImportExtension;
 import dev.cairn.server.feature.importer.ImportSettings;
+import dev.cairn.server.handler.MeteredHandler;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.Rpc;
 import dev.cairn.server.handler.RpcTable;
@@ -49,6 +51,7 @@ import dev.cairn.server.raw.RawRules;
 import dev.cairn.server.region.HealthFeedbackSource;
 import dev.cairn.server.region.RegionRpcs;
 import dev.cairn.server.trace.CompletedRequest;
+import dev.cairn.server.txn.TxnDecider;
 import dev.cairn.server.txn.TxnRpcs;
 import dev.cairn.server.txn.TxnRules;
 import io.grpc.ManagedChannel;
@@ -156,6 +159,7 @@ public final class GrpcTestServer implements AutoCloseable {
   final TikvService service;
   final ShedLoad shed = new ShedLoad();
   final StoreAdmission storeAdmission;
+  final MemoryAdmission memory;
 
   GrpcTestServer() {
     this(RawFormat.V1);
@@ -177,12 +181,15 @@ public final class GrpcTestServer implements AutoCloseable {
             timers);
     var transactions = transactions(detectorClient);
     detectorClient.attach(transactions);
+    memory = new MemoryAdmission(admission, responses, ANSWER_BYTES_MAX, timers::schedule);
     var reading =
         new ReadExecutor(
-            kv, readPool, readPool, new QueueLoad(env.clock(), 2), admission, env.clock());
+            kv, readPool, readPool, new QueueLoad(env.clock(), 2), memory, env.clock());
     var feedback = new HealthFeedbackSource(() -> 1, () -> slowScore);
     var limit = new MaxTsLimit(env.clock(), this::askPd);
-    var txn = new TxnRpcs.Dependencies(transactions, memoryLocks, readPool, limit, formatGate);
+    var decider = new TxnDecider(new SingleRegionLeader(this::client), env.loops(), format);
+    var txn =
+        new TxnRpcs.Dependencies(transactions, memoryLocks, readPool, limit, formatGate, decider);
     var context = extensionContext(format, txn);
     var extensions = open(List.of(providers), context, new RequestPaths(reading, destroyer));
     var paths = extensions.paths();
@@ -212,7 +219,8 @@ public final class GrpcTestServer implements AutoCloseable {
                 env.clock(),
                 paths.limiter(),
                 paths.observer(),
-                storeAdmission),
+                storeAdmission,
+                new MeteredHandler.Dependencies(kv, memory, GrpcServer::currentEventLoop)),
             unexpected::add);
     front =
         GrpcServer.start(

@@ -25,6 +25,7 @@ import kvproto.import_sstpb.DuplicateDetectRequest;
 import kvproto.import_sstpb.GetModeRequest;
 import kvproto.import_sstpb.ImportSSTGrpc;
 import kvproto.import_sstpb.IngestRequest;
+import kvproto.import_sstpb.IngestResponse;
 import kvproto.import_sstpb.MultiIngestRequest;
 import kvproto.import_sstpb.Pair;
 import kvproto.import_sstpb.RawWriteBatch;
@@ -207,16 +208,31 @@ final class ImportTest {
 
   @Test
   void rawPairsAreLoadedToo() {
+    assertThat(importRaw(pair("c", "1"), pair("d", "2")).hasError()).isFalse();
+    var get = RawGetRequest.newBuilder().setContext(CONTEXT).setKey(bytes("d")).build();
+    assertThat(store.client().rawGet(get).getValue()).isEqualTo(bytes("2"));
+  }
+
+  @Test
+  void aRawImportLeavesTheValueOfATransactionAlone() {
+    var value = "v".repeat(300);
+    client.put(20, value, "c");
+    var pair = pair("c", "raw").toBuilder().setKey(ByteString.copyFrom(VERSION));
+
+    assertThat(importRaw(pair.build()).getError().getMessage()).contains("value of a transaction");
+    assertThat(importRaw(pair.setOp(Pair.OP.Delete).build()).hasError()).isFalse();
+    assertThat(client.get("c", 30).getValue()).isEqualTo(bytes(value));
+  }
+
+  private IngestResponse importRaw(Pair... pairs) {
     var response = new ResponseFuture<RawWriteResponse>();
     var stream = streams.rawWrite(response);
     stream.onNext(RawWriteRequest.newBuilder().setMeta(FILE).build());
-    var batch = RawWriteBatch.newBuilder().addPairs(pair("c", "1")).addPairs(pair("d", "2"));
+    var batch = RawWriteBatch.newBuilder().addAllPairs(List.of(pairs));
     stream.onNext(RawWriteRequest.newBuilder().setBatch(batch).build());
     stream.onCompleted();
     var ingest = IngestRequest.newBuilder().setContext(CONTEXT).setSst(response.join().getMetas(0));
-    assertThat(calls.ingest(ingest.build()).hasError()).isFalse();
-    var get = RawGetRequest.newBuilder().setContext(CONTEXT).setKey(bytes("d")).build();
-    assertThat(store.client().rawGet(get).getValue()).isEqualTo(bytes("2"));
+    return calls.ingest(ingest.build());
   }
 
   @Test

@@ -231,8 +231,14 @@ final class RawCommandsTest {
                     .setReverse(true)
                     .setLimit(9)))
         .containsExactly(pair("f", "4"), pair("e", ""), pair("d", "2"));
-    assertThat(scan(RawScanRequest.newBuilder().setReverse(true).setLimit(1)))
-        .containsExactly(pair("f", "4"));
+  }
+
+  @Test
+  void aReverseScanWithoutAnUpperBoundIsRefusedOutsideTheLastRegion() {
+    var open = RawScanRequest.newBuilder().setContext(context()).setReverse(true).setLimit(1);
+    var error = client.rawScan(open.build()).getRegionError();
+    assertThat(error.hasRaftEntryTooLarge()).isTrue();
+    assertThat(error.getMessage()).contains("give the scan an upper bound");
   }
 
   @Test

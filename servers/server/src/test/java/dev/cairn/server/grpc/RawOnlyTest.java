@@ -12,6 +12,7 @@ import dev.cairn.mvcc.record.StoredKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import kvproto.cairnpb.FilteredPage;
 import kvproto.cairnpb.FunctionCall;
@@ -19,6 +20,7 @@ import kvproto.cairnpb.FunctionResult;
 import kvproto.cairnpb.ScanArgument;
 import kvproto.cairnpb.UpdateArgument;
 import kvproto.kvrpcpb.Context;
+import kvproto.kvrpcpb.DeleteRangeRequest;
 import kvproto.kvrpcpb.KvPair;
 import kvproto.kvrpcpb.RawBatchDeleteRequest;
 import kvproto.kvrpcpb.RawBatchGetRequest;
@@ -38,12 +40,12 @@ import kvproto.tikvpb.TikvGrpc;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// In API V1, functions and requests with `cairn_raw_only` leave the values of transactions alone.
+/// In API V1, functions and the raw requests of every client leave the data of transactions alone.
 final class RawOnlyTest {
   private static final String LONG = "v".repeat(300);
-  private static final Context RAW_ONLY =
-      GrpcTestServer.contextBuilder().setCairnRawOnly(true).build();
   private static final ByteString COMMITTED = version("d", 10);
   private static final ByteString PREWRITTEN = version("f", 20);
 
@@ -73,7 +75,7 @@ final class RawOnlyTest {
     return client
         .rawPut(
             RawPutRequest.newBuilder()
-                .setContext(RAW_ONLY)
+                .setContext(context())
                 .setKey(key)
                 .setValue(bytes(value))
                 .build())
@@ -81,7 +83,7 @@ final class RawOnlyTest {
   }
 
   private RawGetResponse get(ByteString key) {
-    return client.rawGet(RawGetRequest.newBuilder().setContext(RAW_ONLY).setKey(key).build());
+    return client.rawGet(RawGetRequest.newBuilder().setContext(context()).setKey(key).build());
   }
 
   private static RawScanRequest.Builder scan(Context context) {
@@ -92,9 +94,14 @@ final class RawOnlyTest {
     return client.rawScan(scan.build()).getKvsList().stream().map(KvPair::getKey).toList();
   }
 
+  /// Includes the keys of the transactions' values.
+  private List<ByteString> storedKeys() {
+    return keys(scan(context()).setCairnForReplication(true));
+  }
+
   private static RawDeleteRangeRequest deletion(ByteString start, ByteString end) {
     return RawDeleteRangeRequest.newBuilder()
-        .setContext(RAW_ONLY)
+        .setContext(context())
         .setStartKey(start)
         .setEndKey(end)
         .build();
@@ -108,60 +115,125 @@ final class RawOnlyTest {
 
   @Test
   void readsSeeOnlyRawPairs() {
-    assertThat(keys(scan(RAW_ONLY).setLimit(2))).isEqualTo(LOOK_ENCODED);
-    assertThat(keys(scan(RAW_ONLY).setStartKey(COMMITTED))).isEqualTo(LOOK_ENCODED);
-    assertThat(keys(scan(RAW_ONLY).setStartKey(bytes("x")).setReverse(true)))
+    assertThat(keys(scan(context()).setLimit(2))).isEqualTo(LOOK_ENCODED);
+    assertThat(keys(scan(context()).setStartKey(COMMITTED))).isEqualTo(LOOK_ENCODED);
+    assertThat(keys(scan(context()).setStartKey(bytes("x")).setReverse(true)))
         .isEqualTo(LOOK_ENCODED.reversed());
     assertThat(get(COMMITTED).getNotFound()).isTrue();
     assertThat(get(PREWRITTEN).getNotFound()).isTrue();
     assertThat(get(LOOK_ENCODED.getFirst()).getValue()).isEqualTo(bytes("raw"));
 
-    var batch =
-        RawBatchGetRequest.newBuilder().setContext(RAW_ONLY).addAllKeys(keys(scan(context())));
+    var batch = RawBatchGetRequest.newBuilder().setContext(context()).addAllKeys(storedKeys());
     assertThat(client.rawBatchGet(batch.build()).getPairsList())
         .extracting(KvPair::getKey)
         .isEqualTo(LOOK_ENCODED);
-    var scans = RawBatchScanRequest.newBuilder().setContext(RAW_ONLY).setEachLimit(9);
+    var scans = RawBatchScanRequest.newBuilder().setContext(context()).setEachLimit(9);
     scans.addRangesBuilder().setStartKey(bytes("b"));
     assertThat(client.rawBatchScan(scans.build()).getKvsCount()).isEqualTo(2);
     var checksum =
-        RawChecksumRequest.newBuilder().setContext(RAW_ONLY).addAllRanges(scans.getRangesList());
+        RawChecksumRequest.newBuilder().setContext(context()).addAllRanges(scans.getRangesList());
     assertThat(client.rawChecksum(checksum.build()).getTotalKvs()).isEqualTo(2);
   }
 
-  @Test
-  void otherClientsKeepTheirAccess() {
-    client.rawDelete(RawDeleteRequest.newBuilder().setContext(context()).setKey(COMMITTED).build());
+  @ParameterizedTest
+  @ValueSource(strings = {"write", "lock"})
+  void locksAndWriteRecordsAreOutOfReach(String family) {
+    var record =
+        family.equals("lock")
+            ? ByteString.copyFrom(StoredKeys.of(new byte[] {'f'}).bytes())
+            : version("d", 11);
+    var put = RawPutRequest.newBuilder().setContext(context()).setCf(family).setValue(bytes("?"));
+    assertThat(client.rawPut(put.setKey(bytes("e")).build())).hasToString("");
+    assertThat(client.rawPut(put.setKey(record).build()).getError()).contains("reserved");
+    var swap = RawCASRequest.newBuilder().setContext(context()).setCf(family).setKey(record);
+    assertThat(client.rawCompareAndSwap(swap.build()).getError()).contains("reserved");
 
-    assertThat(keys(scan(context()))).contains(PREWRITTEN).doesNotContain(COMMITTED);
+    assertThat(keys(scan(context()).setCf(family))).containsExactly(bytes("e"));
+    var get = RawGetRequest.newBuilder().setContext(context()).setCf(family).setKey(record);
+    assertThat(client.rawGet(get.build()).getNotFound()).isTrue();
+    var gets = RawBatchGetRequest.newBuilder().setContext(context()).setCf(family).addKeys(record);
+    assertThat(client.rawBatchGet(gets.build()).getPairsList()).isEmpty();
+
+    var one = RawDeleteRequest.newBuilder().setContext(context()).setCf(family).setKey(record);
+    assertThat(client.rawDelete(one.build())).hasToString("");
+    var all = deletion(bytes("b"), ByteString.EMPTY).toBuilder().setCf(family);
+    assertThat(client.rawDeleteRange(all.build())).hasToString("");
+    assertThat(keys(scan(context()).setCf(family))).isEmpty();
+    assertTransactionsAreIntact();
+  }
+
+  @Test
+  void aTransactionalRangeDeletionLeavesTheRawPairs() {
+    txn.put(30, LONG, "g", "h");
+    var all = DeleteRangeRequest.newBuilder().setContext(context()).setStartKey(bytes("c"));
+
+    assertThat(client.kvDeleteRange(all.build())).hasToString("");
+
+    assertThat(storedKeys()).isEqualTo(LOOK_ENCODED);
+    assertThat(txn.get("d", 40).getNotFound()).isTrue();
+  }
+
+  @Test
+  void aTransactionalRangeDeletionOfManyLongValuesTakesSeveralWrites() {
+    var keys = IntStream.range(0, 40).mapToObj(index -> "g" + index).toArray(String[]::new);
+    txn.put(30, LONG, keys);
+    txn.put(34, LONG, keys);
+    var between = ByteString.copyFromUtf8("g15 raw");
+    assertThat(put(between, "raw")).isEmpty();
+    store.kv.entryBytesMax = 1000;
+    var all = DeleteRangeRequest.newBuilder().setContext(context()).setStartKey(bytes("g"));
+
+    assertThat(client.kvDeleteRange(all.build())).hasToString("");
+
+    assertThat(storedKeys()).filteredOn(key -> key.byteAt(0) == 'g').containsExactly(between);
+    assertThat(keys).allMatch(key -> txn.get(key, 40).getNotFound());
+  }
+
+  @Test
+  void noRawPairGetsBetweenTheVersionsOfAKey() {
+    var put = RawPutRequest.newBuilder().setContext(context()).setCf("write");
+    assertThat(client.rawPut(put.setKey(version("d", 15).concat(bytes("x"))).build()).getError())
+        .contains("reserved");
+  }
+
+  @Test
+  void onlyAClientThatCanResumeGetsAPartOfARange() {
+    txn.put(40, LONG, IntStream.range(0, 4_200).mapToObj(i -> "m" + i).toArray(String[]::new));
+    assertThat(put(bytes("n"), "raw")).isEmpty();
+    var resuming = GrpcTestServer.contextBuilder().setCairnRawOnly(true).build();
+    assertThat(client.rawScan(scan(resuming).build()).getCairnResumeAfter()).isNotEmpty();
+
+    assertThat(keys(scan(context()))).endsWith(bytes("n"));
+    assertThat(client.rawDeleteRange(deletion(bytes("b"), ByteString.EMPTY))).hasToString("");
+    assertThat(keys(scan(context()))).isEmpty();
+    assertThat(txn.get("m4199", 50).getValue()).isEqualTo(bytes(LONG));
   }
 
   @Test
   void deletesRemoveOnlyRawPairs() {
-    var one = RawDeleteRequest.newBuilder().setContext(RAW_ONLY).setKey(COMMITTED);
+    var one = RawDeleteRequest.newBuilder().setContext(context()).setKey(COMMITTED);
     assertThat(client.rawDelete(one.build())).hasToString("");
-    var all =
-        RawBatchDeleteRequest.newBuilder().setContext(RAW_ONLY).addAllKeys(keys(scan(context())));
+    var all = RawBatchDeleteRequest.newBuilder().setContext(context()).addAllKeys(storedKeys());
     assertThat(client.rawBatchDelete(all.build())).hasToString("");
 
-    assertThat(keys(scan(context()))).containsExactly(COMMITTED, PREWRITTEN);
+    assertThat(storedKeys()).containsExactly(COMMITTED, PREWRITTEN);
   }
 
   @Test
   void writesThatWouldChangeAValueAreRejected() {
     assertThat(put(COMMITTED, "x")).contains("value of a transaction");
     assertThat(put(COMMITTED, LONG)).isEmpty();
-    var batch = RawBatchPutRequest.newBuilder().setContext(RAW_ONLY);
+    var batch = RawBatchPutRequest.newBuilder().setContext(context());
     batch.addPairsBuilder().setKey(bytes("c"));
     batch.addPairsBuilder().setKey(PREWRITTEN);
     assertThat(client.rawBatchPut(batch.build()).getError()).contains("value of a transaction");
-    var swap = RawCASRequest.newBuilder().setContext(RAW_ONLY).setPreviousValue(bytes("raw"));
+    var swap = RawCASRequest.newBuilder().setContext(context()).setPreviousValue(bytes("raw"));
     assertThat(client.rawCompareAndSwap(swap.setKey(COMMITTED).build()).getError())
         .contains("value of a transaction");
     assertThat(client.rawCompareAndSwap(swap.setKey(LOOK_ENCODED.getFirst()).build()).getSucceed())
         .isTrue();
 
-    assertThat(keys(scan(RAW_ONLY))).isEqualTo(LOOK_ENCODED);
+    assertThat(keys(scan(context()))).isEqualTo(LOOK_ENCODED);
     assertTransactionsAreIntact();
   }
 
@@ -172,7 +244,7 @@ final class RawOnlyTest {
     var order = ByteString.unsignedLexicographicalComparator();
     var bounds =
         Stream.concat(raw.stream(), Stream.of(COMMITTED, PREWRITTEN)).sorted(order).toList();
-    var refill = RawBatchPutRequest.newBuilder().setContext(RAW_ONLY);
+    var refill = RawBatchPutRequest.newBuilder().setContext(context());
     raw.forEach(key -> refill.addPairsBuilder().setKey(key));
     for (int from = 0; from < bounds.size(); from++) {
       for (int to = from; to <= bounds.size(); to++) {
@@ -182,7 +254,7 @@ final class RawOnlyTest {
 
         var expected = new ArrayList<>(bounds);
         expected.subList(from, to).removeAll(raw);
-        assertThat(keys(scan(context()))).as("%d to %d", from, to).isEqualTo(expected);
+        assertThat(storedKeys()).as("%d to %d", from, to).isEqualTo(expected);
       }
     }
   }
@@ -201,7 +273,7 @@ final class RawOnlyTest {
 
     assertThat(deleted.get()).hasToString("");
     assertThat(prewrite.get().getErrorsList()).isEmpty();
-    assertThat(keys(scan(context()))).contains(version("m", 40));
+    assertThat(storedKeys()).contains(version("m", 40));
   }
 
   @Test
@@ -221,7 +293,7 @@ final class RawOnlyTest {
     store.kv.cursors.set(0);
     assertThat(put(bytes("ordinary-17-bytes"), "1")).isEmpty();
     assertThat(store.kv.lastContext().readTerm()).isZero();
-    assertThat(keys(scan(RAW_ONLY).setStartKey(bytes("o")))).hasSize(1);
+    assertThat(keys(scan(context()).setStartKey(bytes("o")))).hasSize(1);
     assertThat(store.kv.cursors).hasValue(1);
   }
 

@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.MemComparable;
+import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.replicated.Mutation;
+import dev.cairn.engine.replicated.WriteCommand;
+import dev.cairn.server.handler.RegionRequests;
 import java.util.List;
 import kvproto.kvrpcpb.FlashbackToVersionRequest;
 import kvproto.kvrpcpb.LockInfo;
@@ -49,7 +53,12 @@ final class RawPairsInTxnFamiliesTest {
 
   @Test
   void gcFindsAndResolvesTheRealLocks() {
-    rawPut("lock", ByteString.copyFrom(MemComparable.encode(new byte[] {'e'})));
+    // Earlier releases accepted such a key.
+    var junk =
+        new Mutation.Put(
+            ColumnFamily.LOCK, MemComparable.encode(new byte[] {'e'}), new byte[] {'r'});
+    store.kv.write(
+        RegionRequests.leaderContext(context()), new WriteCommand.Mutate(List.of(junk)), _ -> {});
     txn.prewrite(20, "2", "f");
     var scan = ScanLockRequest.newBuilder().setContext(context()).setMaxVersion(30).build();
     assertThat(store.client().kvScanLock(scan).getLocksList())

@@ -250,7 +250,8 @@ final class RawRejectionsTest {
   void aStoreOverItsQuotaIsBusyUntilARequestFinishes() throws InterruptedException {
     store.kv.holdWrites(true);
     var big = ByteString.copyFrom(new byte[7 << 20]);
-    int fit = 3;
+    // Large requests leave an eighth of the quota to small ones.
+    int fit = 2;
     var answered = new CountDownLatch(fit);
     var async = TikvGrpc.newFutureStub(store.channel);
     for (int i = 0; i < fit; i++) {
@@ -261,7 +262,8 @@ final class RawRejectionsTest {
     while (store.kv.heldCount() < fit) {
       Thread.onSpinWait();
     }
-    var busy = client.rawPut(put(context()).setValue(big).build()).getRegionError();
+    var hurried = GrpcTestServer.contextBuilder().setMaxExecutionDurationMs(100).build();
+    var busy = client.rawPut(put(hurried).setValue(big).build()).getRegionError();
     assertThat(busy.getServerIsBusy().getBackoffMs()).isPositive();
     assertThat(busy.getServerIsBusy().getReason()).contains("under way");
     store.kv.holdWrites(false);

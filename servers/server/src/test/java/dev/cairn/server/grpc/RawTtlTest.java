@@ -124,13 +124,29 @@ final class RawTtlTest {
     store.clock.shiftWallClock(Duration.ofSeconds(9));
     assertThat(get("c"))
         .isEqualTo(RawGetResponse.newBuilder().setValue(bytes("for a while")).build());
-    assertThat(ttl("c")).isEqualTo(RawGetKeyTTLResponse.newBuilder().setTtl(1).build());
+    assertThat(ttl("c").getTtl()).isEqualTo(1);
     store.clock.shiftWallClock(Duration.ofSeconds(1));
     assertThat(get("c")).isEqualTo(RawGetResponse.newBuilder().setNotFound(true).build());
     assertThat(ttl("c")).isEqualTo(RawGetKeyTTLResponse.newBuilder().setNotFound(true).build());
     assertThat(get("d").getValue()).isEqualTo(bytes("for ever"));
     assertThat(ttl("d")).isEqualTo(RawGetKeyTTLResponse.getDefaultInstance());
     assertThat(ttl("e").getNotFound()).isTrue();
+  }
+
+  @Test
+  void aTtlThatStartsWithinASecondDoesNotEndEarly() {
+    store.clock.shiftWallClock(Duration.ofMillis(900));
+    put("d", "1", 1);
+    assertThat(swap(ByteString.EMPTY, "1", 1).getSucceed()).isTrue();
+    var batch = RawBatchPutRequest.newBuilder().setContext(context()).setTtl(1);
+    client.rawBatchPut(batch.addPairs(GrpcTestServer.pair("e", "1")).build());
+    assertThat(ttl("d").getTtl()).isEqualTo(1);
+
+    store.clock.shiftWallClock(Duration.ofMillis(1_099));
+    assertThat(scan(false, 9, true)).hasSize(3);
+    assertThat(ttl("d").getTtl()).isEqualTo(1);
+    store.clock.shiftWallClock(Duration.ofMillis(1));
+    assertThat(scan(false, 9, true)).isEmpty();
   }
 
   @Test

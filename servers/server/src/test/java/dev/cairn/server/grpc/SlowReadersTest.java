@@ -13,6 +13,10 @@ import io.grpc.stub.ClientResponseObserver;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RawBatchGetRequest;
 import kvproto.kvrpcpb.RawCASRequest;
 import kvproto.kvrpcpb.RawGetRequest;
@@ -66,7 +70,11 @@ final class SlowReadersTest {
   }
 
   private static RawGetRequest get() {
-    return RawGetRequest.newBuilder().setContext(GrpcTestServer.context()).setKey(KEY).build();
+    return RawGetRequest.newBuilder().setContext(withTimeout(60_000)).setKey(KEY).build();
+  }
+
+  private static Context withTimeout(long millis) {
+    return GrpcTestServer.contextBuilder().setMaxExecutionDurationMs(millis).build();
   }
 
   /// A call that does not read its response until the test requests it.
@@ -106,7 +114,8 @@ final class SlowReadersTest {
     await()
         .atMost(Duration.ofSeconds(30))
         .until(() -> store.responses.inFlightBytes() >= (long) FIT * VALUE_BYTES);
-    var busy = store.client().rawGet(get()).getRegionError().getServerIsBusy();
+    var hurried = get().toBuilder().setContext(withTimeout(100)).build();
+    var busy = store.client().rawGet(hurried).getRegionError().getServerIsBusy();
     assertThat(busy.getReason()).contains("answers");
     assertThat(busy.getBackoffMs()).isPositive();
 
@@ -114,6 +123,25 @@ final class SlowReadersTest {
     await()
         .atMost(Duration.ofSeconds(30))
         .until(() -> store.client().rawGet(get()).getValue().size() == VALUE_BYTES);
+  }
+
+  @Test
+  void readsThatHaveToWaitDoNotLoadAValueWhoseSizeIsKnown()
+      throws ExecutionException, InterruptedException {
+    var loads = new AtomicInteger();
+    store.kv.isCold = _ -> loads.incrementAndGet() < 0;
+    assertThat(store.responses.tryAcquire(GrpcTestServer.OUTGOING_BYTES_MAX)).isTrue();
+
+    var calls =
+        Stream.generate(() -> TikvGrpc.newFutureStub(slowChannel).rawGet(get())).limit(3).toList();
+    await().atMost(Duration.ofSeconds(30)).until(() -> store.memory.waiting() == calls.size());
+    int loadsWhileWaiting = loads.get();
+    store.responses.release(GrpcTestServer.OUTGOING_BYTES_MAX);
+
+    assertThat(loadsWhileWaiting).isOne();
+    for (var call : calls) {
+      assertThat(call.get().getValue().size()).isEqualTo(VALUE_BYTES);
+    }
   }
 
   @Test
@@ -133,7 +161,7 @@ final class SlowReadersTest {
   }
 
   @Test
-  void unreadStreamResponsesAreBounded() {
+  void unreadStreamResponsesAreBoundedAndTheOtherReadsTakeTurns() {
     var unread = new UnreadCall<BatchCommandsRequest, BatchCommandsResponse>();
     var stream = TikvGrpc.newStub(slowChannel).batchCommands(unread);
     var message = BatchCommandsRequest.newBuilder();
@@ -160,10 +188,7 @@ final class SlowReadersTest {
             .flatMap(response -> response.getResponsesList().stream())
             .map(BatchCommandsResponse.Response::getRawGet)
             .toList();
-    assertThat(gets.stream().filter(one -> one.getRegionError().hasServerIsBusy()).count())
-        .isBetween(1L, (long) requested - FIT);
-    assertThat(gets.stream().filter(one -> one.getValue().size() == VALUE_BYTES).count())
-        .isGreaterThanOrEqualTo(FIT - 1);
+    assertThat(gets.stream().map(one -> one.getValue().size())).containsOnly(VALUE_BYTES);
     stream.onCompleted();
   }
 
@@ -202,18 +227,19 @@ final class SlowReadersTest {
   }
 
   @Test
-  void aScanWithoutMemoryIsBusy() {
+  void aScanWithoutMemoryWaitsForItOrIsBusy() throws ExecutionException, InterruptedException {
     long rest = GrpcTestServer.IN_FLIGHT_BYTES_MAX - VALUE_BYTES;
     assertThat(store.admission.tryAcquire(rest)).isTrue();
-    var scan =
-        RawScanRequest.newBuilder()
-            .setContext(GrpcTestServer.context())
-            .setStartKey(KEY)
-            .setLimit(3)
-            .build();
-    assertThat(store.client().rawScan(scan).getRegionError().hasServerIsBusy()).isTrue();
+    var scan = RawScanRequest.newBuilder().setStartKey(KEY).setLimit(3);
+
+    var hurried = store.client().rawScan(scan.setContext(withTimeout(100)).build());
+    var patient =
+        TikvGrpc.newFutureStub(store.channel).rawScan(scan.setContext(withTimeout(60_000)).build());
+    await().atMost(Duration.ofSeconds(30)).until(() -> store.memory.waiting() == 1);
     store.admission.release(rest);
-    assertThat(store.client().rawScan(scan).getKvsCount()).isEqualTo(3);
+
+    assertThat(hurried.getRegionError().hasServerIsBusy()).isTrue();
+    assertThat(patient.get().getKvsCount()).isEqualTo(3);
   }
 
   @Test

@@ -3,16 +3,25 @@ package dev.cairn.server.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.engine.replicated.RawFormat;
+import java.util.List;
 import kvproto.kvrpcpb.APIVersion;
 import kvproto.kvrpcpb.LockInfo;
+import kvproto.kvrpcpb.RequestOrigin;
 import kvproto.kvrpcpb.ScanLockRequest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests which transactional keys each API version accepts.
 final class TxnApiVersionsTest {
   private static TxnRequestSender client(GrpcTestServer store, APIVersion version) {
     var context = GrpcTestServer.contextBuilder().setApiVersion(version).build();
     return new TxnRequestSender(store.client(), context);
+  }
+
+  private static TxnRequestSender tidb(GrpcTestServer store) {
+    var context = GrpcTestServer.contextBuilder().setRequestOrigin(RequestOrigin.RequestOriginTiDB);
+    return new TxnRequestSender(store.client(), context.build());
   }
 
   @Test
@@ -58,10 +67,48 @@ final class TxnApiVersionsTest {
   @Test
   void apiV2AcceptsTidbKeysFromV1Clients() {
     try (var store = new GrpcTestServer(RawFormat.V2)) {
-      var client = client(store, APIVersion.V1);
+      var client = tidb(store);
       client.put(10, "v", "m1", "t1");
       assertThat(client.texts(client.scan("m", 20))).containsExactly("m1=v");
       assertThat(client.get("k", 20).getError().getAbort()).contains("'m' or 't'");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"message", "message/with/a/long/name", "total", "ticket/0000000001"})
+  void apiV2RefusesOtherKeysFromApplicationsOfApiV1(String key) {
+    try (var store = new GrpcTestServer(RawFormat.V2)) {
+      var clientGo =
+          GrpcTestServer.contextBuilder()
+              .setClusterId(GrpcTestServer.CLUSTER)
+              .setRequestSource("leader_unknown");
+      for (var context : List.of(GrpcTestServer.context(), clientGo.build())) {
+        var client = new TxnRequestSender(store.client(), context);
+        assertThat(
+                List.of(
+                    client.prewrite(10, "v", key).getErrors(0),
+                    client.get(key, 20).getError(),
+                    client.stub().kvScan(client.scan(key, 20).build()).getError()))
+            .allSatisfy(error ->
+                assertThat(error.getAbort()).contains("only TiDB's keys", key, "a keyspace"));
+      }
+    }
+  }
+
+  @Test
+  void tidbsToolsAndCairnsClientMayUseAnyKeyOfTidbsPrefixesAndAnyoneResolvesTheirLocks() {
+    try (var store = new GrpcTestServer(RawFormat.V2)) {
+      long ts = 10;
+      for (var context :
+          List.of(
+              GrpcTestServer.contextBuilder().setRequestSource("leader_internal_br"),
+              GrpcTestServer.contextBuilder().setClusterId(GrpcTestServer.CLUSTER))) {
+        var client = new TxnRequestSender(store.client(), context.build());
+        assertThat(client.prewrite(ts, "v", "message").getErrorsList()).isEmpty();
+        assertThat(client(store, APIVersion.V1).commit(ts, ts + 1, "message").hasError()).isFalse();
+        assertThat(client.texts(client.scan("mess", ts + 2))).containsExactly("message=v");
+        ts += 10;
+      }
     }
   }
 
@@ -71,7 +118,7 @@ final class TxnApiVersionsTest {
       var client = client(store, APIVersion.V2);
       client.prewrite(10, "v", "x\0\0\0k");
       client.prewrite(11, "v", "x\0\0\1k");
-      client(store, APIVersion.V1).prewrite(12, "v", "t1");
+      tidb(store).prewrite(12, "v", "t1");
       var request =
           ScanLockRequest.newBuilder().setContext(client.context()).setMaxVersion(20).build();
       assertThat(client.stub().kvScanLock(request).getLocksList())

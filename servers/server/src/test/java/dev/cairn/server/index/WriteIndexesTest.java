@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -206,6 +207,23 @@ final class WriteIndexesTest {
     finishLoading();
 
     assertThat(cache.latestWriteTs(stored("old1"))).isEqualTo(100);
+  }
+
+  /// Only a store with many records saves one, so the release's data directories have none.
+  @Test
+  void aSummaryOfRelease05IsRead() {
+    var recorded =
+        "01000000000000000700000000000000640000000200000000000000"
+            + "000000000100000000000000020000000000000003000000016d0000"
+            + "00000000000400000000000000050000000000000006";
+    assertThat(WriteSummary.decode(HexFormat.of().parseHex(recorded)))
+        .isEqualTo(
+            new WriteSummary(
+                7,
+                100,
+                List.of(
+                    new GarbageIndex.SavedSpan(Key.EMPTY, 1, 2, 3),
+                    new GarbageIndex.SavedSpan(Key.of("m"), 4, 5, 6))));
   }
 
   @Test

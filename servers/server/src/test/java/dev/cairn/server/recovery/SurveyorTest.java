@@ -26,6 +26,7 @@ import dev.cairn.engine.rocks.RocksOptions;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.WriteRecord;
+import dev.cairn.net.access.BlockFile;
 import dev.cairn.net.recovery.StoreSurvey;
 import dev.cairn.store.command.LogEntryCodec;
 import dev.cairn.store.command.WriteCodec;
@@ -54,7 +55,7 @@ final class SurveyorTest {
     engine = RocksEngine.open(root.resolve("db"), RocksOptions.withoutWal());
     var config = SegmentRaftLogConfig.defaults().withSegmentBytes(1 << 20);
     log = SegmentRaftLog.open(SystemEnv.create().disk(), root.resolve("raft"), config);
-    surveyor = new Surveyor(engine, log, true, FormatLevel.LEVEL_2);
+    surveyor = new Surveyor(engine, log, true, FormatLevel.LEVEL_2, BlockFile.Contents.NONE);
     write(batch -> LocalStateStorage.putIdent(batch, new LocalStateStorage.Ident(42, 1)));
     putPeer(LocalPeerState.Phase.NORMAL, REGION);
   }
@@ -166,7 +167,9 @@ final class SurveyorTest {
             return super.cursor(family, range);
           }
         };
-    var survey = new Surveyor(damaged, log, true, FormatLevel.LEVEL_2).survey("test");
+    var survey =
+        new Surveyor(damaged, log, true, FormatLevel.LEVEL_2, BlockFile.Contents.NONE)
+            .survey("test");
     assertThat(survey.source()).isEqualTo("test, 1 Regions in corrupt files");
     assertThat(survey.regions()).hasSize(2);
     assertThat(survey.highestTimestamp()).isEqualTo(10);

@@ -3,6 +3,7 @@ package dev.cairn.store.command;
 import dev.cairn.base.error.Invariant;
 import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.replicated.Mutation;
+import dev.cairn.engine.replicated.Receipt;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.multiraft.apply.ApplyContext;
 import dev.cairn.store.command.WriteCodec.ConditionalWrite;
@@ -10,9 +11,9 @@ import dev.cairn.store.region.DataKeys;
 import dev.cairn.store.region.DataReads;
 import dev.cairn.store.region.StoredReceipts;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /// Applies clients' writes.
 public final class ApplyWrites {
@@ -51,6 +52,15 @@ public final class ApplyWrites {
     };
   }
 
+  /// The receipts that an applied write stored.
+  public static List<Receipt> receipts(ByteBuffer write, WriteOutcome outcome) {
+    return outcome instanceof WriteOutcome.Swapped(var swapped, _)
+            && swapped
+            && WriteCodec.decodeConditional(write) instanceof ConditionalWrite.Guarded guarded
+        ? guarded.receipts()
+        : List.of();
+  }
+
   private static WriteOutcome applyGuarded(ConditionalWrite.Guarded write, ApplyContext context) {
     boolean isUnchanged = write.reads().isUnchangedIn(new DataReads(context.engine()));
     if (isUnchanged) {
@@ -74,19 +84,20 @@ public final class ApplyWrites {
   }
 
   private static WriteOutcome expire(ConditionalWrite.Expire expire, ApplyContext context) {
-    byte[] @Nullable [] stored;
+    // One value at a time, since the entry's size says nothing about theirs.
+    var expired = new ArrayList<byte[]>();
     try {
-      stored = context.engine().getAll(expire.family(), expire.keys());
+      for (byte[] key : expire.keys()) {
+        byte[] value = context.engine().get(expire.family(), key);
+        if (value != null && !expire.format().isLive(value, expire.nowSeconds())) {
+          expired.add(key);
+        }
+      }
     } catch (CorruptDataException _) {
       // Expired pairs are invisible whether or not they are deleted.
       return WriteOutcome.Applied.INSTANCE;
     }
-    for (int i = 0; i < stored.length; i++) {
-      byte[] value = stored[i];
-      if (value != null && !expire.format().isLive(value, expire.nowSeconds())) {
-        context.batch().delete(expire.family(), expire.keys().get(i));
-      }
-    }
+    expired.forEach(key -> context.batch().delete(expire.family(), key));
     return WriteOutcome.Applied.INSTANCE;
   }
 }

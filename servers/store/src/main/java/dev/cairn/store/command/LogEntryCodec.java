@@ -1,6 +1,8 @@
 package dev.cairn.store.command;
 
 import dev.cairn.base.bytes.FieldReader;
+import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.format.UnknownFormatException;
 import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.EntryKind;
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 ///          | 0x05 commit                                        see CommitMerge
 ///          | 0x06 rollback                                      see RollbackMerge
 ///          | 0x07 ingest                                        see IngestCommand
+///          | 0x08 length(4) start length(4) end                 level 4: delete all data in a range
 ///          | 0x10                                               compute a checksum on every peer
 /// ```
 ///
@@ -33,6 +36,7 @@ public final class LogEntryCodec {
   static final byte COMMIT_MERGE = 5;
   static final byte ROLLBACK_MERGE = 6;
   static final byte INGEST = 7;
+  static final byte DESTROY_RANGE = 8;
   static final byte CHECKSUM = 0x10;
 
   private static final int WRITES_HEADER = 1 + 8 + 4;
@@ -61,6 +65,9 @@ public final class LogEntryCodec {
 
     /// Ingests sorted files.
     record Ingests(IngestCommand ingest) implements Decoded {}
+
+    /// Deletes all data of the Region in `range`.
+    record DestroysRange(KeyRange range) implements Decoded {}
 
     /// Every peer computes a checksum of its data as of this entry. Changes nothing.
     record Checksum() implements Decoded {}
@@ -97,7 +104,7 @@ public final class LogEntryCodec {
   /// Whether the entry may be in the log tail of a merge source: it changes at most the data, and
   /// needs no file.
   public static boolean isAllowedInMergeTail(byte[] data) {
-    return data.length == 0 || data[0] == WRITES || data[0] == CHECKSUM;
+    return data.length == 0 || data[0] == WRITES || data[0] == CHECKSUM || data[0] == DESTROY_RANGE;
   }
 
   public static byte[] ingest(IngestCommand ingest) {
@@ -138,6 +145,14 @@ public final class LogEntryCodec {
     return ByteBuffer.allocate(1 + data.length).put(kind).put(data).array();
   }
 
+  public static byte[] destroyRange(KeyRange range) {
+    var buffer =
+        ByteBuffer.allocate(1 + 2 * Integer.BYTES + range.start().length() + range.end().length());
+    WriteCodec.putBytes(buffer.put(DESTROY_RANGE), range.start().bytes());
+    WriteCodec.putBytes(buffer, range.end().bytes());
+    return buffer.array();
+  }
+
   public static byte[] checksum() {
     return new byte[] {CHECKSUM};
   }
@@ -153,6 +168,7 @@ public final class LogEntryCodec {
     return switch (kind) {
       case WRITES -> decodeWrites(in);
       case INGEST -> new Decoded.Ingests(IngestCommand.decode(in));
+      case DESTROY_RANGE -> decodeDestroyRange(in);
       case CHECKSUM -> new Decoded.Checksum();
       case SPLIT -> new Decoded.Splits(in.readRestAsSlice());
       case PREPARE_MERGE -> new Decoded.PreparesMerge(PrepareMerge.decode(in.readRestAsSlice()));
@@ -161,6 +177,12 @@ public final class LogEntryCodec {
       case COMPACT -> new Decoded.Compact(in.readLong(), in.readLong());
       default -> throw new UnknownFormatException("Raft log entry of unknown kind " + kind);
     };
+  }
+
+  private static Decoded decodeDestroyRange(FieldReader in) {
+    var start = Key.of(in.readBytes());
+    return new Decoded.DestroysRange(
+        in.parse(in.readBytes(), end -> new KeyRange(start, Key.of(end))));
   }
 
   private static Decoded decodeWrites(FieldReader in) {

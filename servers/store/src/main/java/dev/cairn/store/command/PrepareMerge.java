@@ -52,8 +52,7 @@ public record PrepareMerge(Epoch epoch, long minIndex, Region target) {
       return "region " + source.id() + " cannot be merged into itself";
     }
     if (!areAdjacent(source.range(), target.range())) {
-      return "regions %d %s and %d %s are not adjacent"
-          .formatted(source.id(), source.range(), target.id(), target.range());
+      return "regions %d and %d are not adjacent".formatted(source.id(), target.id());
     }
     if (!stores(source).equals(stores(target))) {
       return "region %d is on stores %s, region %d on %s"

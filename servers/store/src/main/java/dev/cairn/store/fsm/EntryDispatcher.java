@@ -1,5 +1,6 @@
 package dev.cairn.store.fsm;
 
+import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.multiraft.apply.ApplyContext;
 import dev.cairn.store.command.LogEntryCodec;
@@ -7,9 +8,11 @@ import dev.cairn.store.command.LogEntryCodec.Decoded;
 import dev.cairn.store.confchange.ConfChangeApplier;
 import dev.cairn.store.ingest.IngestApplier;
 import dev.cairn.store.inspect.RegionChecksumCache;
+import dev.cairn.store.lifecycle.PeerRemoval;
 import dev.cairn.store.maintenance.RaftLogCompactor;
 import dev.cairn.store.maintenance.UnflushedConfChanges;
 import dev.cairn.store.merge.MergeApplier;
+import dev.cairn.store.message.SplitMessage;
 import dev.cairn.store.peer.RegionApplier;
 import dev.cairn.store.split.SplitApplier;
 import dev.cairn.store.split.SplitCommand;
@@ -52,6 +55,7 @@ record EntryDispatcher(
       case Decoded.Empty _ -> {}
       case Decoded.Writes decoded -> writes.apply(applier, decoded, work, context);
       case Decoded.Ingests(var ingest) -> ingests.apply(applier, ingest, work, context);
+      case Decoded.DestroysRange(var range) -> applyDestroyRange(applier, range, work, context);
       case Decoded.Checksum _ -> applyChecksum(applier, work, context);
       case Decoded.Splits(var payload) ->
           splits.apply(applier, SplitCommand.decode(payload), entry, context);
@@ -64,6 +68,20 @@ record EntryDispatcher(
       case Decoded.Compact(var index, _) ->
           RaftLogCompactor.applyCompact(applier, index, entry, context);
     }
+  }
+
+  /// Observers are not told. They learn of it from the break in history.
+  private void applyDestroyRange(
+      RegionApplier applier, KeyRange range, RegionApplier.Work work, ApplyContext context) {
+    applier.onWrite(work.entry());
+    var own = applier.region().range();
+    if (own.overlaps(range)) {
+      PeerRemoval.deleteRange(context.batch(), own.intersection(range));
+    }
+    context.afterWrite(() -> {
+      applier.send(new SplitMessage.SizeChanged());
+      work.callbacks().forEach(callback -> callback.accept(WriteOutcome.Applied.INSTANCE));
+    });
   }
 
   private void applyChecksum(RegionApplier applier, RegionApplier.Work work, ApplyContext context) {

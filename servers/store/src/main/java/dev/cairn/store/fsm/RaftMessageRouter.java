@@ -14,6 +14,7 @@ import dev.cairn.store.message.LifecycleMessage;
 import dev.cairn.store.message.MergeMessage;
 import dev.cairn.store.message.PeerMessage;
 import dev.cairn.store.message.ReadMessage;
+import dev.cairn.store.message.WriteMessage;
 import dev.cairn.store.peer.PeerServices;
 import dev.cairn.store.read.ReplicaReads;
 import dev.cairn.store.transfer.LeaderEvictor;
@@ -79,6 +80,8 @@ public final class RaftMessageRouter implements TransportListener {
       case GroupMessage.ReadIndexRejected held ->
           multiRaft.trySend(held.group(), new ReadMessage.Blocked(held.requestId(), held.reason()));
       case GroupMessage.EntryFiles request -> operations.ingestion.transfers().onRequest(request);
+      case GroupMessage.DestroyRange request ->
+          sendToRecipient(request, new WriteMessage.DestroyRange(request));
       case GroupMessage.Removed removed ->
           sendToRecipient(removed, new LifecycleMessage.Removed(removed.epoch()));
       case GroupMessage.Merged merged ->

@@ -74,9 +74,9 @@ public final class IngestApplier {
     }
     applier.writePrevious(context);
     var region = applier.region();
+    var observers = services.writeTrackers().addTo(applier.observers(), region.range());
     var changes =
-        new IngestedChanges(
-            services.engine(), work.entry().index(), List.copyOf(applier.observers()));
+        new IngestedChanges(services.engine(), work.entry().index(), List.copyOf(observers));
     long durableIndexMin = applier.beginIngest(work.entry());
     Runnable task =
         () -> {

@@ -2,19 +2,28 @@ package dev.cairn.store.maintenance;
 
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Loops;
+import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.Compaction;
 import dev.cairn.store.message.LogMessage;
 import dev.cairn.store.message.SplitMessage;
 import dev.cairn.store.peer.PeerServices;
+import dev.cairn.store.region.DataKeys;
 import dev.cairn.store.region.StoredReceipts;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /// Runs flushes, compactions and range destruction in the background. Thread-safe; never blocks.
 public final class EngineMaintenance {
+
+  /// Less destroyed data than this waits for ordinary compactions.
+  private static final long COMPACTED_BYTES_MIN = 4 << 20;
 
   private final PeerServices services;
   private final Loops.Pool flusher;
@@ -24,6 +33,10 @@ public final class EngineMaintenance {
   private final UnflushedConfChanges confChanges;
   private final AtomicLong destructionsBegun = new AtomicLong();
   private final AtomicLong destructionsFinished = new AtomicLong();
+  private final Queue<KeyRange> destroyed = new ConcurrentLinkedQueue<>();
+  private final AtomicBoolean compacting = new AtomicBoolean();
+  private volatile @Nullable Compaction compaction;
+  private volatile boolean isStopping;
 
   /// @param flusher runs flushes, which nothing long may delay
   /// @param background runs a long task, or returns false if its queue is full
@@ -36,7 +49,7 @@ public final class EngineMaintenance {
   }
 
   /// Deletes a range, bypassing Raft, then calls `callback`. Returns false if the queue is full.
-  public boolean destroyRange(KeyRange range, Runnable callback) {
+  boolean destroyRange(KeyRange range, Runnable callback) {
     return background.test(() -> {
       destructionsBegun.incrementAndGet();
       RangeDestruction.run(services.engine(), range);
@@ -48,6 +61,48 @@ public final class EngineMaintenance {
       }
       callback.run();
     });
+  }
+
+  /// Frees the space of a range that log entries have deleted. One such compaction runs at a time.
+  void compactDestroyed(KeyRange range) {
+    destroyed.add(DataKeys.encode(range));
+    compactNext();
+  }
+
+  private void compactNext() {
+    if (!destroyed.isEmpty()
+        && compacting.compareAndSet(false, true)
+        && !background.test(() -> {
+          var keys = destroyed.poll();
+          if (keys != null) {
+            RangeDestruction.FAMILIES.forEach(family -> compact(family, keys));
+          }
+          compacting.set(false);
+          compactNext();
+        })) {
+      compacting.set(false);
+    }
+  }
+
+  private void compact(ColumnFamily family, KeyRange keys) {
+    var engine = services.engine();
+    if (!isStopping && engine.approximateSize(family, keys) >= COMPACTED_BYTES_MIN) {
+      var next = engine.compaction(family, keys, new Compaction.Options(1, false));
+      compaction = next;
+      if (isStopping) {
+        next.cancel();
+      }
+      next.run();
+    }
+  }
+
+  /// Cancels the compaction of destroyed ranges, for which the background pool would wait.
+  public void stop() {
+    isStopping = true;
+    var running = compaction;
+    if (running != null) {
+      running.cancel();
+    }
   }
 
   /// Returns a test of whether any range was being destroyed at some time since this call.

@@ -7,13 +7,13 @@ import dev.cairn.store.lifecycle.PeerRemoval;
 import dev.cairn.store.region.DataKeys;
 import java.util.List;
 
-/// Deletes a key range across Regions, for a caller that guarantees that it is never used again.
-/// Blocks on the disk, so it runs on the background pool.
+/// Deletes a key range across Regions and bypassing Raft, in a cluster below format level 4. Blocks
+/// on the disk, so it runs on the background pool.
 ///
 /// Files entirely inside the range are dropped, and a range deletion covers the rest. The engine is
 /// then flushed, since the Raft log cannot replay the deletion after a crash.
 public final class RangeDestruction {
-  private static final List<ColumnFamily> FAMILIES =
+  static final List<ColumnFamily> FAMILIES =
       List.of(ColumnFamily.DEFAULT, ColumnFamily.LOCK, ColumnFamily.WRITE);
 
   private RangeDestruction() {}

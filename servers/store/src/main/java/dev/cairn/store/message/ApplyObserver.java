@@ -3,6 +3,7 @@ package dev.cairn.store.message;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.Snapshot;
 import dev.cairn.engine.replicated.Mutation;
+import dev.cairn.engine.replicated.Receipt;
 import dev.cairn.engine.replicated.RegionView;
 import java.util.List;
 
@@ -34,6 +35,9 @@ public interface ApplyObserver {
   /// @param writes the mutations of each write in the entry, with client keys
   /// @param reads has all writes that were acknowledged before this entry was proposed
   void onEntry(long index, List<List<Mutation>> writes, Reads reads);
+
+  /// Called before [#onEntry] with the receipts that one of its writes stores.
+  default void onReceipts(List<Receipt> receipts) {}
 
   /// Once this returns false, the observer is detached.
   boolean isActive();

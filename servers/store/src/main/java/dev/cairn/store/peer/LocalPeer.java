@@ -233,6 +233,7 @@ public final class LocalPeer {
 
   private ReadDelegate.DataHandle newData() {
     return new ReadDelegate.DataHandle(
-        services.engine(), lease, group::applied, services.safePoints()::get);
+            services.engine(), lease, group::applied, services.safePoints()::get)
+        .trackedIf(services.writeTrackers()::overlaps);
   }
 }

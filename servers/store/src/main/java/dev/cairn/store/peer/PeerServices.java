@@ -17,6 +17,7 @@ import dev.cairn.store.region.LocalPeerState;
 import dev.cairn.store.region.LocalStateStorage;
 import dev.cairn.store.region.StoreSafePoints;
 import dev.cairn.store.replication.SemiSync;
+import dev.cairn.store.tracking.WriteTrackers;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +45,8 @@ public record PeerServices(
     PreAdminHook preAdminHook,
     StoreSafePoints safePoints,
     StoreHealth health,
-    SemiSync semiSync) {
+    SemiSync semiSync,
+    WriteTrackers writeTrackers) {
   /// The back-off that a ServerIsBusy error suggests to the client.
   public static final long BUSY_BACKOFF_MILLIS = 50;
 

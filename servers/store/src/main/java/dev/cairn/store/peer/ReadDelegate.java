@@ -1,6 +1,7 @@
 package dev.cairn.store.peer;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.Snapshot;
@@ -17,6 +18,7 @@ import dev.cairn.store.load.WriteLoad;
 import dev.cairn.store.region.DataReads;
 import java.util.List;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +59,7 @@ public final class ReadDelegate implements RegionView {
     private final WriteLoad writeLoad = new WriteLoad();
     private volatile boolean invalidated;
     private volatile long bucketsVersion;
+    private volatile Predicate<KeyRange> isTracked = _ -> false;
 
     /// @param applied supplies the Region's applied index
     public DataHandle(
@@ -67,6 +70,12 @@ public final class ReadDelegate implements RegionView {
       this.lease = lease;
       this.applied = applied;
       this.gcSafePoints = gcSafePoints;
+    }
+
+    /// See [RegionView#tracksWrites].
+    DataHandle trackedIf(Predicate<KeyRange> condition) {
+      isTracked = condition;
+      return this;
     }
 
     /// Must be called before the data is deleted or replaced, so that no later read of it is
@@ -129,6 +138,11 @@ public final class ReadDelegate implements RegionView {
   @Override
   public GcSafePoints gcSafePoints() {
     return data.gcSafePoints.get();
+  }
+
+  @Override
+  public boolean tracksWrites() {
+    return data.isTracked.test(region.range());
   }
 
   @Override

@@ -159,8 +159,14 @@ public final class RegionMap {
 
   /// The other local Regions whose range or claim overlaps this one.
   public synchronized Set<Long> overlapping(Region region) {
+    var overlapping = overlapping(region.range());
+    overlapping.remove(region.id());
+    return overlapping;
+  }
+
+  /// The local Regions whose range or claim overlaps `range`, in the order of their ids.
+  public synchronized Set<Long> overlapping(KeyRange range) {
     var overlapping = new TreeSet<Long>();
-    var range = region.range();
     var from = byStart.floorKey(range.start());
     for (var other : byStart.tailMap(from == null ? range.start() : from, true).values()) {
       if (!range.end().isEmpty() && other.range().start().compareTo(range.end()) >= 0) {
@@ -175,7 +181,6 @@ public final class RegionMap {
         overlapping.add(claim.getKey());
       }
     }
-    overlapping.remove(region.id());
     return overlapping;
   }
 

@@ -165,6 +165,7 @@ public final class SnapshotHandler {
       throw new IllegalStateException("snapshot installed in state " + peer.lifecycle());
     }
     var state = applying.incoming();
+    peer.services().writeTrackers().onSnapshotInstalled(state.region().range());
     peer.transitionTo(new PeerLifecycle.Running());
     peer.initialize(state.region());
     deps.writes().abandon("a snapshot replaced the log");

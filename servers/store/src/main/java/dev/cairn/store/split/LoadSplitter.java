@@ -1,6 +1,7 @@
 package dev.cairn.store.split;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.Redaction.UserText;
 import dev.cairn.base.bytes.RegionBounds;
 import dev.cairn.base.env.Env;
 import dev.cairn.engine.replicated.Region;
@@ -78,7 +79,7 @@ public final class LoadSplitter {
     if (outcome instanceof SplitOutcome.Refused(var error)) {
       log.atInfo()
           .addKeyValue("region", region)
-          .addKeyValue("reason", error.message())
+          .addKeyValue("reason", new UserText(error.message()))
           .log("load-based split failed");
     }
   }

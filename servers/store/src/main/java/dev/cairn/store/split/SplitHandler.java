@@ -1,5 +1,6 @@
 package dev.cairn.store.split;
 
+import dev.cairn.base.bytes.Redaction.UserText;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.multiraft.group.Group;
 import dev.cairn.store.command.LogEntryCodec;
@@ -245,6 +246,9 @@ public final class SplitHandler {
   }
 
   private void logFailure(String message, String reason) {
-    log.atInfo().addKeyValue("region", group.id()).addKeyValue("reason", reason).log(message);
+    log.atInfo()
+        .addKeyValue("region", group.id())
+        .addKeyValue("reason", new UserText(reason))
+        .log(message);
   }
 }

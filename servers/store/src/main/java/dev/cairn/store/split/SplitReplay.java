@@ -74,6 +74,7 @@ public final class SplitReplay {
           !WriteCodec.isConditional(writes.getFirst())
               && WriteCodec.flashback(writes.getFirst()) == null;
       case Decoded.Ingests _,
+          Decoded.DestroysRange _,
           Decoded.PreparesMerge _,
           Decoded.CommitsMerge _,
           Decoded.RollsBackMerge _ ->

@@ -52,10 +52,11 @@ public final class WriteApplier {
       if (safePoints != null) {
         services.safePoints().persist(safePoints);
       }
+      var observers = services.writeTrackers().addTo(applier.observers(), applier.region().range());
       if (WriteCodec.isConditional(first)) {
-        applyConditional(entry.writes(), applier, work, context);
+        applyConditional(entry.writes(), applier, work, observers, context);
       } else {
-        applyWrites(entry.writes(), work, applier.observers(), context);
+        applyWrites(entry.writes(), work, observers, context);
       }
     }
   }
@@ -65,9 +66,10 @@ public final class WriteApplier {
       List<ByteBuffer> writes,
       RegionApplier applier,
       RegionApplier.Work work,
+      List<ApplyObserver> observers,
       ApplyContext context) {
     try {
-      applyWrites(writes, work, applier.observers(), context);
+      applyWrites(writes, work, observers, context);
     } catch (CorruptDataException _) {
       applier.stall();
     }
@@ -122,6 +124,10 @@ public final class WriteApplier {
       }
       if (changes != null) {
         changes.add(ApplyWrites.changes(write, outcome));
+        var receipts = ApplyWrites.receipts(write, outcome);
+        if (!receipts.isEmpty()) {
+          observers.forEach(observer -> observer.onReceipts(receipts));
+        }
       }
     }
     if (changes != null) {

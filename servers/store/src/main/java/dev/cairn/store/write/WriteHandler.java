@@ -3,6 +3,8 @@ package dev.cairn.store.write;
 import dev.cairn.engine.replicated.WriteListener;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.multiraft.apply.ApplyTask;
+import dev.cairn.multiraft.transport.GroupMessage;
+import dev.cairn.raft.ProposeResult;
 import dev.cairn.store.command.LogEntryCodec;
 import dev.cairn.store.message.ApplyObserver;
 import dev.cairn.store.message.WriteMessage;
@@ -18,6 +20,12 @@ public final class WriteHandler {
   private final LocalPeer peer;
   private final WriteQueue queue;
 
+  /// The index and term at which this peer last proposed to destroy a range. The entry of an
+  /// earlier term may have been overwritten.
+  private long destroyIndex;
+
+  private long destroyTerm;
+
   public WriteHandler(LocalPeer peer, WriteQueue queue) {
     this.peer = peer;
     this.queue = queue;
@@ -27,6 +35,7 @@ public final class WriteHandler {
     switch (message) {
       case WriteMessage.Write(var request) -> onWrite(request);
       case WriteMessage.ComputeChecksum(var callback) -> onComputeChecksum(callback);
+      case WriteMessage.DestroyRange(var request) -> onDestroyRange(request);
       case WriteMessage.FlashbackApplied applied -> onFlashbackApplied(applied);
     }
   }
@@ -70,6 +79,19 @@ public final class WriteHandler {
       queue.proposeAlone(LogEntryCodec.checksum(), callback);
     } else {
       callback.accept(new WriteOutcome.Refused(error));
+    }
+  }
+
+  /// A request is dropped if an entry that its sender had not applied may have served it. So a
+  /// repeated or delayed request does not delete what was written after the call had succeeded.
+  private void onDestroyRange(GroupMessage.DestroyRange request) {
+    if (peer.checkProposal(request.epoch().version()) == null
+        && request.term() == peer.group().term()
+        && (request.term() != destroyTerm || request.index() >= destroyIndex)
+        && queue.proposeAlone(LogEntryCodec.destroyRange(request.range()), _ -> {})
+            instanceof ProposeResult.Accepted(var index, _)) {
+      destroyIndex = index;
+      destroyTerm = request.term();
     }
   }
 

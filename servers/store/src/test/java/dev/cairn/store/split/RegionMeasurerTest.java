@@ -2,12 +2,17 @@ package dev.cairn.store.split;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.memory.MemoryEngine;
 import dev.cairn.engine.memory.MemoryOptions;
 import dev.cairn.store.region.DataKeys;
+import dev.cairn.store.region.RegionMeasurement;
+import dev.cairn.store.region.RegionSize;
+import java.util.HexFormat;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class RegionMeasurerTest {
@@ -42,6 +47,30 @@ final class RegionMeasurerTest {
       putPairs(engine, 65, 70);
       assertThat(new RegionMeasurer(1).measure(engine, KeyRange.ALL, 0).size().keys())
           .isEqualTo(70);
+    }
+  }
+
+  /// Only a Region of 1 MiB saves one, so the release's data directories have none.
+  @Test
+  void aMeasurementOfRelease05IsRead() {
+    var recorded =
+        "01000000000000000100000000000000020000000000000003"
+            + "000000000000000400000000000000050000000161000000017a000000016d";
+    try (var engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL);
+        var batch = engine.batch()) {
+      batch.put(
+          ColumnFamily.RAFT,
+          HexFormat.of().parseHex("0103000000000000000904"),
+          HexFormat.of().parseHex(recorded));
+      engine.write(batch);
+      assertThat(RegionMeasurement.load(engine, 9))
+          .isEqualTo(
+              new RegionMeasurement(
+                  new KeyRange(Key.of("a"), Key.of("z")),
+                  1,
+                  2,
+                  new RegionSize(3, 4, 5),
+                  List.of(Key.of("m"))));
     }
   }
 

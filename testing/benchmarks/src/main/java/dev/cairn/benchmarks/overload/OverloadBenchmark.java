@@ -27,6 +27,11 @@ import picocli.CommandLine.Option;
 public final class OverloadBenchmark extends Benchmark {
   private static final int CORES = Runtime.getRuntime().availableProcessors();
   private static final int COLD_CALLERS = 128;
+  private static final List<Integer> TRANSFER_CALLERS = List.of(32, 256, 2048);
+
+  /// As in the README's Go program.
+  private static final int GO_STORE_LIMIT = 256;
+
   private static final Pattern RATE = Pattern.compile("(?m)^phase: \\d+ callers: ([\\d.]+)/s");
   private static final Duration GENERATOR_TIMEOUT = Duration.ofHours(1);
 
@@ -103,11 +108,13 @@ public final class OverloadBenchmark extends Benchmark {
         "-pd %s -clients %d -deadline %ds"
             .formatted(startCluster(workspace, "").pd(), options.clients, options.deadlineSeconds);
     var go = command(program, flags);
+    var limited = command(program, flags + " -store-limit " + GO_STORE_LIMIT);
     for (var scenario : chosen) {
       var figures =
           switch (scenario) {
             case GO_COLD -> goCold(workspace, go);
-            case GO_TRANSFER -> goCrowd(workspace, go, "transfer", List.of(32, 256, 2048));
+            case GO_TRANSFER -> goCrowd(workspace, go, "transfer", TRANSFER_CALLERS);
+            case GO_TRANSFER_LIMITED -> goCrowd(workspace, limited, "transfer", TRANSFER_CALLERS);
             case GO_LOCKED -> goCrowd(workspace, go, "locked", List.of(1, 8, 64));
             case GO_LOCKED_FAIR -> goCrowd(workspace, go, "locked-fair", List.of(1, 8, 64));
             default -> throw new IllegalArgumentException(scenario + " is not a scenario of Go");

@@ -66,7 +66,7 @@ final class OverloadLoad implements Runnable {
       case SURGE_SCAN -> surge(Operations::scan);
       case SURGE_REPLICATION -> replicationSurge();
       case SEATS -> seats();
-      case GO_COLD, GO_TRANSFER, GO_LOCKED, GO_LOCKED_FAIR ->
+      case GO_COLD, GO_TRANSFER, GO_TRANSFER_LIMITED, GO_LOCKED, GO_LOCKED_FAIR ->
           throw new IllegalArgumentException(scenario + " is a scenario of overload.go");
     };
   }

@@ -15,6 +15,7 @@ enum Scenario {
   SURGE_REPLICATION(Group.LIMITED_REPLICATION),
   GO_COLD(Group.GO),
   GO_TRANSFER(Group.GO),
+  GO_TRANSFER_LIMITED(Group.GO),
   GO_LOCKED(Group.GO),
   GO_LOCKED_FAIR(Group.GO);
 

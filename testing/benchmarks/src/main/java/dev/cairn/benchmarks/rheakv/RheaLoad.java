@@ -32,7 +32,7 @@ public final class RheaLoad {
   private RheaLoad(String servers, int keyCount) {
     keys =
         IntStream.range(0, keyCount)
-            .mapToObj(i -> "%016d".formatted(i).getBytes(StandardCharsets.US_ASCII))
+            .mapToObj(i -> "bench-k/%08d".formatted(i).getBytes(StandardCharsets.US_ASCII))
             .toArray(byte[][]::new);
     var region = new RegionRouteTableOptions();
     region.setRegionId(-1L);

@@ -8,6 +8,8 @@ import dev.cairn.benchmarks.harness.Usage;
 import dev.cairn.benchmarks.harness.Workspace;
 import dev.cairn.net.json.Json;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
 
 /// One run of `cairn bench raw` with only puts or only gets.
 record BenchRun(JsonNode report, Usage usage) {
@@ -46,7 +48,7 @@ record BenchRun(JsonNode report, Usage usage) {
     return figures().required(name + "_us").asDouble() / 1000;
   }
 
-  /// The counts by kind.
+  /// The counts by cause.
   JsonNode errors() {
     return figures().required("errors");
   }
@@ -68,7 +70,8 @@ record BenchRun(JsonNode report, Usage usage) {
   }
 
   Results.Sample sample() {
-    long errors = errors().valueStream().mapToLong(JsonNode::asLong).sum();
-    return new Results.Sample(perSecond(), serverCores() * 1e6 / perSecond(), errors);
+    var errors = new HashMap<String, Long>();
+    errors().forEachEntry((cause, count) -> errors.put(cause, count.asLong()));
+    return new Results.Sample(perSecond(), serverCores() * 1e6 / perSecond(), errors, Map.of());
   }
 }

@@ -5,6 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.StringJoiner;
+import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
@@ -21,10 +23,16 @@ final class Results {
   /// One run.
   ///
   /// @param serverMicros the CPU time of all servers per operation
+  /// @param errors the failed attempts, by their cause
   /// @param figures further results, by their name and unit
-  record Sample(double perSecond, double serverMicros, long errors, Map<String, Double> figures) {
+  record Sample(
+      double perSecond,
+      double serverMicros,
+      Map<String, Long> errors,
+      Map<String, Double> figures) {
+    /// For a load generator that names no causes.
     Sample(double perSecond, double serverMicros, long errors) {
-      this(perSecond, serverMicros, errors, Map.of());
+      this(perSecond, serverMicros, errors == 0 ? Map.of() : Map.of("", errors), Map.of());
     }
 
     Sample with(String name, double value) {
@@ -48,6 +56,16 @@ final class Results {
       return samples.stream().mapToDouble(Sample::perSecond).max().orElseThrow();
     }
 
+    /// The number of errors in all runs, and of each cause.
+    String errors() {
+      var counts = new TreeMap<String, Long>();
+      samples.forEach(
+          sample -> sample.errors().forEach((cause, n) -> counts.merge(cause, n, Long::sum)));
+      var causes = new StringJoiner("; ", " (", ")").setEmptyValue("");
+      counts.tailMap("", false).forEach((cause, n) -> causes.add(n + " × " + cause));
+      return counts.values().stream().mapToLong(Long::longValue).sum() + causes.toString();
+    }
+
     /// The medians of the further results.
     String figures() {
       return samples.getFirst().figures().keySet().stream()
@@ -65,15 +83,16 @@ final class Results {
   }
 
   void add(String workload, String system, Sample sample) {
+    var run = new Series(List.of(sample));
     System.err.printf(
         Locale.ROOT,
-        "%-32s %-12s %,9.0f/s %6.1f µs of server CPU, %d errors  %s%n",
+        "%-32s %-12s %,9.0f/s %6.1f µs of server CPU, errors: %s  %s%n",
         workload,
         system,
         sample.perSecond(),
         sample.serverMicros(),
-        sample.errors(),
-        new Series(List.of(sample)).figures());
+        run.errors(),
+        run.figures());
     workloads
         .computeIfAbsent(workload, _ -> new LinkedHashMap<>())
         .computeIfAbsent(system, _ -> new Series(new ArrayList<>()))
@@ -103,14 +122,14 @@ final class Results {
           out.append(
               String.format(
                   Locale.ROOT,
-                  "| %s | %s | %,.0f | %,.0f to %,.0f | %.1f µs | %d | %s | %s |\n",
+                  "| %s | %s | %,.0f | %,.0f to %,.0f | %.1f µs | %s | %s | %s |\n",
                   workload,
                   system,
                   series.rate(),
                   series.lowestRate(),
                   series.highestRate(),
                   series.median(Sample::serverMicros),
-                  series.samples().stream().mapToLong(Sample::errors).sum(),
+                  series.errors(),
                   ratio(workload, system, series),
                   series.figures()));
         }));

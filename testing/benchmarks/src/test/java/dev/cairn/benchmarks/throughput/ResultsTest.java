@@ -3,9 +3,20 @@ package dev.cairn.benchmarks.throughput;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class ResultsTest {
+  @Test
+  void theTableSumsTheErrorsOfEachCause() {
+    var results = new Results();
+    for (var errors : List.of(Map.of("not_leader", 2L), Map.of("not_leader", 3L, "lost", 1L))) {
+      results.add("put", Results.CAIRN, new Results.Sample(1, 1, errors, Map.of()));
+    }
+    assertThat(results.table()).contains("| 6 (1 × lost; 5 × not_leader) |");
+  }
+
   @Test
   void theTableComparesMediansAndSumsErrors() {
     var results = new Results();

@@ -3,8 +3,6 @@ package dev.cairn.compat.api;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -16,7 +14,6 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
-import javassist.ClassPool;
 import javassist.CtBehavior;
 import javassist.CtClass;
 import javassist.CtMember;
@@ -24,42 +21,11 @@ import javassist.Modifier;
 import javassist.NotFoundException;
 import javassist.bytecode.ClassFile;
 
-/// Records a release's API for `PublicApiTest`; run by `testing/compat/record-release` on that
-/// release's jars.
-///
-/// ```
-/// api.jar       see OfferedApi; without code
-/// kvproto.txt   see KvprotoListing
-/// names.txt     see PublicNames
-/// ```
+/// Reduces classes to the form of the recorded `api.jar` files: the [OfferedApi], without code.
 final class ApiRecorder {
   private static final Pattern TYPE_IN_SIGNATURE = Pattern.compile("L(dev/cairn/[^;<]+)");
 
   private ApiRecorder() {}
-
-  /// Arguments: the output directory, the release's checkout, the list of public types, and then
-  /// Cairn's jars, which must also be on the class path.
-  static void main(String[] arguments) throws Exception {
-    var out = Path.of(arguments[0]);
-    var offered = new OfferedApi(Path.of(arguments[2]), Path.of(arguments[1]));
-    var pool = new ClassPool(true);
-    var api = new ArrayList<CtClass>();
-    for (var name : offered.types()) {
-      api.add(reduce(pool.get(name), offered));
-    }
-    var kvproto = new ArrayList<String>();
-    for (var name : classNames(List.of(arguments).subList(3, arguments.length))) {
-      if (name.startsWith("kvproto.") && !name.contains("$")) {
-        var members = KvprotoListing.members(name);
-        if (!members.isEmpty()) {
-          kvproto.add(name + " " + String.join(" ", members));
-        }
-      }
-    }
-    Files.write(out.resolve("kvproto.txt"), kvproto);
-    Files.write(out.resolve("names.txt"), PublicNames.of(Path.of(arguments[1])));
-    Files.write(out.resolve("api.jar"), jar(api));
-  }
 
   static List<String> classNames(List<String> jars) throws IOException {
     var names = new TreeSet<String>();

@@ -4,14 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.compat.data.Releases;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import javassist.ClassPool;
 import javassist.bytecode.MethodInfo;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// The list of public types, and what [ApiRecorder] makes of it.
 final class OfferedApiTest {
@@ -24,7 +21,7 @@ final class OfferedApiTest {
 
   @Test
   void theListHasTheReleasedTypesAndOnlyPublicOnesWithoutTheMark() throws Exception {
-    var released = Releases.directory(Releases.ALL.getLast()).resolve("api.jar");
+    var released = Releases.directory(Releases.WITH_JAVA_API.getLast()).resolve("api.jar");
     assertThat(offered.types()).containsAll(ApiRecorder.classNames(List.of(released.toString())));
     for (var name : offered.types()) {
       assertThat(ApiRecorder.isVisible(current.get(name))).as("%s is public", name).isTrue();
@@ -40,17 +37,6 @@ final class OfferedApiTest {
         .doesNotContain("fenceToken", "allowDisabledKeyspace");
     assertThat(recordedMethods("dev.cairn.pd.PdConfig")).contains("of").doesNotContain("extension");
     assertThat(recordedMethods("dev.cairn.pd.PdServer")).as("unmarked overloads").contains("start");
-  }
-
-  /// Later releases promise that for no further type.
-  @ParameterizedTest
-  @ValueSource(strings = {"0.1", "0.2", "0.3", "0.4"})
-  void publicTypesOfBaseEngineAndNetKeepTheirNames(String release) throws Exception {
-    var names = Files.readAllLines(Releases.directory(release).resolve("type-names.txt"));
-    assertThat(names).isNotEmpty();
-    for (var name : names) {
-      assertThat(ApiRecorder.isVisible(current.get(name))).as("%s is public", name).isTrue();
-    }
   }
 
   private List<String> recordedMethods(String name) throws Exception {

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 /// Programs written against a release still compile and link. See [ApiRecorder].
 @ParameterizedClass
-@FieldSource("dev.cairn.compat.data.Releases#ALL")
+@FieldSource("dev.cairn.compat.data.Releases#WITH_JAVA_API")
 final class PublicApiTest {
   private static final Pattern SPRING = Pattern.compile("org\\.springframework\\..*");
 

@@ -46,6 +46,11 @@ final class PublicNames {
 
   private PublicNames() {}
 
+  /// Writes the names of the checkout in the first argument to the file in the second.
+  static void main(String[] arguments) throws IOException, NotFoundException {
+    Files.write(Path.of(arguments[1]), of(Path.of(arguments[0])));
+  }
+
   /// The names of a checkout, whose classes must be on the class path.
   static SortedSet<String> of(Path checkout) throws IOException, NotFoundException {
     var list = new PublicNames();

@@ -40,7 +40,7 @@ final class HttpResponses implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /// The fields of the HTTP API whose values may differ.
-  private static final Set<String> VARYING = Set.of("message", "timestamp", "token");
+  private static final Set<String> VARYING = Set.of("message", "timestamp", "token", "expires_at");
 
   /// The fields of the OpenAPI document that are only for readers.
   private static final Set<String> PROSE = Set.of("description", "summary", "example", "info");

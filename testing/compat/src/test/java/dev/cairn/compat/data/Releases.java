@@ -15,7 +15,10 @@ import org.junit.jupiter.params.provider.Arguments;
 /// The recorded releases, each a directory in `testing/compat/releases`.
 public final class Releases {
   /// All releases, oldest first.
-  public static final List<String> ALL = List.of("0.1", "0.2", "0.3", "0.4");
+  public static final List<String> ALL = List.of("0.1", "0.2", "0.3", "0.4", "0.5");
+
+  /// The releases whose Java API is recorded.
+  public static final List<String> WITH_JAVA_API = ALL.subList(0, 4);
 
   /// The releases that have backups, exports and sagas.
   static final List<String> WITH_APPLICATION = ALL.subList(1, ALL.size());
@@ -25,6 +28,9 @@ public final class Releases {
 
   /// The releases that also have `operations.zip` and `http.txt`.
   public static final List<String> WITH_OPERATIONS = ALL.subList(3, ALL.size());
+
+  /// The releases that also have `histories.zip`.
+  static final List<String> WITH_HISTORIES = ALL.subList(4, ALL.size());
 
   private Releases() {}
 

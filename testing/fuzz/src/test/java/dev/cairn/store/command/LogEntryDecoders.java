@@ -73,6 +73,7 @@ public final class LogEntryDecoders {
         LogEntryCodec.ingest(
             new IngestCommand(4, 77, List.of(new IngestCommand.File(ColumnFamily.WRITE, 900, -5)))),
         LogEntryCodec.checksum(),
+        LogEntryCodec.destroyRange(new KeyRange(Key.of("a"), Key.of("b"))),
         LogEntryCodec.split(split.encode()),
         LogEntryCodec.prepareMerge(new PrepareMerge(EPOCH, 10, Samples.REGION)),
         LogEntryCodec.commitMerge(new CommitMerge(EPOCH, Samples.REGION, 10, 6, tail)),

@@ -235,14 +235,18 @@ abstract class RefusalCases {
           reads.add("batch-get " + name + "/a " + name + "/b");
           reads.add("scan " + name + "/a " + name + "/c");
         }
+        case ASYNC_HALF_ROLLED_BACK -> {}
         case PRIMARY_MISSING -> blocked.add("attempts " + name + "/b");
         default -> blocked.add("attempts " + name + "/a");
       }
     }
     var operations = new ArrayList<>(reads);
     operations.addAll(blocked);
+    var rolledBack = "batch-get go-%1$s/a go-%1$s/b".formatted(Stage.ASYNC_HALF_ROLLED_BACK);
+    operations.add(rolledBack);
     var results = readWithGo("reader", operations);
     assertThat(reads).allSatisfy(read -> assertThat(results).containsEntry(read, "[new new]"));
+    assertThat(results).containsEntry(rolledBack, "[old old]");
     assertThat(blocked)
         .allSatisfy(read -> {
           assertThat(results.get(read)).as(read).containsOnlyDigits();

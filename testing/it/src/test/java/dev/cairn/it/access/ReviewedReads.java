@@ -7,8 +7,8 @@ import java.util.stream.Stream;
 /// The only routes that a read-only certificate may use. Add one only after checking that its
 /// handler changes no data, lock, setting or schedule.
 final class ReviewedReads {
-  /// CheckTxnStatus, CheckSecondaryLocks and ResolveLock lose their effects; `RolesIT` tests that.
-  /// RawCoprocessor becomes read-only; `AllFeaturesIT` tests that.
+  /// Cleanup, CheckTxnStatus, CheckSecondaryLocks and ResolveLock decide nothing; `RolesIT` tests
+  /// that. RawCoprocessor becomes read-only; `AllFeaturesIT` tests that.
   static final List<String> STORE =
       Stream.of(
               names("grpc.health.v1.Health/", "Check Watch"),
@@ -18,7 +18,7 @@ final class ReviewedReads {
               names(
                   "tikvpb.Tikv/Kv",
                   "Get BatchGet BufferBatchGet Scan ScanLock CheckTxnStatus CheckSecondaryLocks"
-                      + " ResolveLock"),
+                      + " Cleanup ResolveLock"),
               names("cdcpb.ChangeData/", "EventFeed EventFeedV2"),
               names(
                   "tikvpb.Tikv/Raw", "Get BatchGet GetKeyTTL Scan BatchScan Checksum Coprocessor"),
@@ -30,7 +30,7 @@ final class ReviewedReads {
       names(
           "",
           "Get BatchGet BufferBatchGet Scan ScanLock CheckTxnStatus CheckSecondaryLocks ResolveLock"
-              + " RawGet RawBatchGet RawScan RawBatchScan GetHealthFeedback Empty Coprocessor RawCoprocessor");
+              + " Cleanup RawGet RawBatchGet RawScan RawBatchScan GetHealthFeedback Empty Coprocessor RawCoprocessor");
 
   /// Tso advances the timestamp, and the first load of a keyspace splits Regions at its bounds.
   /// Every reader needs both.

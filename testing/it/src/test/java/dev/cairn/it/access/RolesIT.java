@@ -26,6 +26,7 @@ import java.util.stream.Stream;
 import kvproto.etcdserverpb.KVGrpc;
 import kvproto.etcdserverpb.RangeRequest;
 import kvproto.kvrpcpb.CheckTxnStatusRequest;
+import kvproto.kvrpcpb.CleanupRequest;
 import kvproto.kvrpcpb.CommitRequest;
 import kvproto.kvrpcpb.Mutation;
 import kvproto.kvrpcpb.MvccGetByKeyRequest;
@@ -455,7 +456,15 @@ final class RolesIT extends RefusalCases {
     var rollback =
         ResolveLockRequest.newBuilder().setContext(context).setStartVersion(startTs).build();
     var commit = rollback.toBuilder().setCommitVersion(now).addKeys(key).build();
-    var attempts = List.of(check, check.toBuilder().setLockTs(now).build(), rollback, commit);
+    var cleanup = CleanupRequest.newBuilder().setContext(context).setKey(key);
+    var attempts =
+        List.of(
+            check,
+            check.toBuilder().setLockTs(now).build(),
+            rollback,
+            commit,
+            cleanup.setStartVersion(startTs).build(),
+            cleanup.setStartVersion(now).build());
     for (var name : List.of("reader", "two")) {
       var channel = cluster.storeChannel(name, forwarded);
       attempts.forEach(request -> Calls.unary(channel, request));
@@ -502,6 +511,31 @@ final class RolesIT extends RefusalCases {
       assertThatThrownBy(txn::commit).hasMessageContaining(DENIED);
     }
     assertThat(versions(secondary).hasLock()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"one", "reader"})
+  void anOlderClientGetsPastAnAbandonedAsyncCommit(String name) {
+    var primary = key('x', 1, "async-" + name);
+    var secondary = key('x', 1, "async-" + name + "2");
+    long startTs = AsyncCommits.abandon(cluster, RolesIT::timestamp, primary, secondary);
+    var context = cluster.context(primary);
+    var store = TikvGrpc.newBlockingStub(cluster.storeChannel(name, false));
+
+    var check = CheckTxnStatusRequest.newBuilder().setContext(context).setPrimaryKey(primary);
+    check.setLockTs(startTs).setCurrentTs(timestamp());
+    long commitTs = store.kvCheckTxnStatus(check.build()).getCommitVersion();
+    assertThat(commitTs).isGreaterThan(startTs);
+    var cleanup = CleanupRequest.newBuilder().setContext(context).setKey(primary);
+    assertThat(store.kvCleanup(cleanup.setStartVersion(startTs).build()).getCommitVersion())
+        .isEqualTo(commitTs);
+    // Even with the wrong outcome.
+    var resolve = ResolveLockRequest.newBuilder().setContext(context).setStartVersion(startTs);
+    assertThat(store.kvResolveLock(resolve.build()).toString()).doesNotContain("error");
+    for (var key : List.of(primary, secondary)) {
+      assertThat(versions(key).hasLock()).isFalse();
+      assertThat(versions(key).getWrites(0).getCommitTs()).isEqualTo(commitTs);
+    }
   }
 
   @Test

@@ -7,6 +7,7 @@ import com.google.common.collect.ObjectArrays;
 import dev.cairn.it.cluster.RealCluster;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,6 +80,17 @@ final class BackupScheduleIT {
       var status = awaitStatus(cluster, "/backups", "1");
       assertThat(status.toString()).doesNotContain(destination.secrets());
       var log = awaitStatus(cluster, "/state", "ok").path("log");
+
+      var dashboard = cluster.pdLeader();
+      assertThat(dashboard.get("/dashboard/api/jobs").json().path("runs").findValuesAsText("state"))
+          .as("the run of the killed store, and the next")
+          .contains("failed")
+          .hasSizeGreaterThan(1);
+      for (var view : List.of("overview", "jobs", "backup")) {
+        assertThat(dashboard.get("/dashboard/api/" + view).json().toString())
+            .contains("meta")
+            .doesNotContain(destination.secrets());
+      }
 
       // A new URL, as for new credentials, continues the log.
       var changed = destination.fullUrl().replace("?", "?region=us-east-1&");

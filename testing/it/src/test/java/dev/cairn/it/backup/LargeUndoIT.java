@@ -189,11 +189,12 @@ final class LargeUndoIT {
     return Files.readString(dir.resolve(name));
   }
 
-  /// Deleting a missing raw key leaves no trace, so only transactions delete.
   private void write(Random random) {
     int number = random.nextInt(KEYS);
-    var value = !isRaw && random.nextInt(4) == 0 ? DELETED : "newer" + newerWrites.size();
-    if (isRaw) {
+    var value = random.nextInt(4) == 0 ? DELETED : "newer" + newerWrites.size();
+    if (isRaw && value.equals(DELETED)) {
+      client.raw().delete(key(number));
+    } else if (isRaw) {
       client.raw().put(key(number), value);
     } else if (value.equals(DELETED)) {
       client.txn().execute(txn -> txn.delete(key(number)));

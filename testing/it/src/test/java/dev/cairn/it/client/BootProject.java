@@ -49,7 +49,7 @@ final class BootProject {
     maven.environment().remove("MAVEN_PROJECTBASEDIR");
     try (var program = ExternalProgram.start(maven)) {
       assertThat(program.awaitSuccess(Duration.ofMinutes(15)))
-          .contains("Tests run: 12, Failures: 0, Errors: 0, Skipped: 0");
+          .contains("Tests run: 13, Failures: 0, Errors: 0, Skipped: 0");
     }
     return home.resolve("target/shop-1.jar");
   }

@@ -10,10 +10,7 @@ public final class DiskFaults {
 
   /// Compiles the library into `home`, and preloads it into the stores from their next start on.
   static void install(Path home, List<Member> stores) {
-    String library = home.resolve("stall.so").toString();
-    var source = "../../deploy/drill/stall.c";
-    Command.run(List.of("cc", "-shared", "-fPIC", "-O2", "-o", library, source, "-ldl"), "")
-        .assertSuccess();
+    var library = compile(home);
     // The prefix also matches the store's log file.
     for (var store : stores) {
       store
@@ -27,6 +24,15 @@ public final class DiskFaults {
                   "STALL_DIR",
                   store.dataDir().toString()));
     }
+  }
+
+  /// Compiles the library into `home`, and returns its path.
+  public static String compile(Path home) {
+    String library = home.resolve("stall.so").toString();
+    var source = "../../deploy/drill/stall.c";
+    Command.run(List.of("cc", "-shared", "-fPIC", "-O2", "-o", library, source, "-ldl"), "")
+        .assertSuccess();
+    return library;
   }
 
   /// The file whose content selects the store's fault, such as `all` for a hang. Deleting it ends

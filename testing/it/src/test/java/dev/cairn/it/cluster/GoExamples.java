@@ -12,6 +12,7 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.regex.Pattern;
 
 /// Builds the programs in `clients/examples/go`, which use client-go, and checks a run of `bank`.
@@ -21,38 +22,32 @@ public final class GoExamples {
   /// The flag that keeps `bank` from taking all processor time.
   public static final String BANK_PAUSE = "-pause=300ms";
 
+  /// Optimization and debug information take much of the time of a first build.
+  private static final String BUILD_FLAGS =
+      "-buildvcs=false '-gcflags=all=-N -l -dwarf=false' '-ldflags=-s -w'";
+
   private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(20);
   private static final Pattern DONE = Pattern.compile("done: (\\d+) transfers");
 
   private GoExamples() {}
 
   /// Builds a file, or the packages that match `pattern`, into `directory`, or skips the test.
-  public static synchronized void build(String pattern, Path directory) {
-    assumeTrue(ExternalProgram.isInstalled("go"), "Go is not installed");
-    // Concurrent builds would each compile client-go.
-    try (var lockFile = FileChannel.open(Path.of("target/go-build.lock"), CREATE, WRITE);
-        var _ = lockFile.lock()) {
-      compile(pattern, directory);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+  public static void build(String pattern, Path directory) {
+    var _ = run(SOURCES, List.of("go", "build", "-o", directory + "/", pattern));
   }
 
-  private static void compile(String pattern, Path directory) {
-    try (var build =
-        ExternalProgram.start(
-            "go",
-            "-C",
-            SOURCES.toString(),
-            "build",
-            "-buildvcs=false",
-            // Optimization and debug information take much of the time of a first build.
-            "-gcflags=all=-N -l -dwarf=false",
-            "-ldflags=-s -w",
-            "-o",
-            directory + "/",
-            pattern)) {
-      build.awaitSuccess(BUILD_TIMEOUT);
+  /// Runs a `go` command in `directory` and returns its output, or skips the test.
+  public static synchronized String run(Path directory, List<String> line) {
+    assumeTrue(ExternalProgram.isInstalled("go"), "Go is not installed");
+    var command = new ProcessBuilder(line).directory(directory.toFile());
+    command.environment().put("GOFLAGS", BUILD_FLAGS);
+    // Concurrent builds would each compile client-go.
+    try (var lockFile = FileChannel.open(Path.of("target/go-build.lock"), CREATE, WRITE);
+        var _ = lockFile.lock();
+        var go = ExternalProgram.start(command)) {
+      return go.awaitSuccess(BUILD_TIMEOUT);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

@@ -38,7 +38,9 @@ public record OfficialClient(TiSession session, RawKVClient raw) implements Auto
 
   /// Connects with a short operation timeout.
   public static OfficialClient connectWithShortTimeout(String address) {
-    return of(configuration(address, SHORT_TIMEOUT_MILLIS));
+    var configuration = configuration(address, SHORT_TIMEOUT_MILLIS);
+    configuration.setRawKVCleanTimeoutInMS(SHORT_TIMEOUT_MILLIS);
+    return of(configuration);
   }
 
   /// Connects in atomic mode, which compare-and-swap requires.
@@ -74,9 +76,16 @@ public record OfficialClient(TiSession session, RawKVClient raw) implements Auto
 
   /// Connects to the PD at `address` for transactions.
   public static OfficialClient connectTransactional(String address) {
-    var configuration = TiConfiguration.createDefault(address);
-    configuration.setTimeout(RPC_TIMEOUT_MILLIS);
-    return of(configuration);
+    return of(transactional(address));
+  }
+
+  /// Connects with API V2 for transactions.
+  public static OfficialClient connectTransactionalV2(String address) {
+    return of(transactional(address).setApiVersion(TiConfiguration.ApiVersion.V2));
+  }
+
+  private static TiConfiguration transactional(String address) {
+    return TiConfiguration.createDefault(address).setTimeout(RPC_TIMEOUT_MILLIS);
   }
 
   /// Connects over TLS with these files.

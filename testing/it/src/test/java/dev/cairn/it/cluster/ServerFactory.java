@@ -2,6 +2,8 @@ package dev.cairn.it.cluster;
 
 import dev.cairn.it.cluster.Placement.Endpoint;
 import dev.cairn.it.cluster.Placement.Port;
+import dev.cairn.net.access.PlaintextCheck;
+import dev.cairn.net.channel.HostPort;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -84,6 +86,8 @@ record ServerFactory(
       if (!options.roles.isEmpty()) {
         line.add("--set=security.roles-path=" + authority.write("roles.toml", options.roles));
       }
+    } else if (!PlaintextCheck.isLoopback(HostPort.parse(client.listen(), name).host())) {
+      line.add("--set=security.allow-plaintext=true");
     }
     if (options.isAudited) {
       line.add("--set=security.audit-log-path=" + Member.auditLog(dataDir));

@@ -134,6 +134,21 @@ final class CutOverIT {
   }
 
   @Test
+  void aRevocationReachesTheStandbysServers() {
+    var key = "ab".repeat(32);
+    cert(primary, "revoke", key).assertSuccess();
+    awaiting("the standby lists the key")
+        .until(() -> cert(standby, "revoked").output().contains(key));
+  }
+
+  private static Command cert(Site site, String... arguments) {
+    var line = new ArrayList<>(List.of("cert"));
+    line.addAll(List.of(arguments));
+    line.addAll(site.flags("--pd", "--"));
+    return Command.cairn(line);
+  }
+
+  @Test
   void aCommandThatEndsAfterEachStepInTurnNeverLeavesTwoWritableSites() {
     for (int step = 1; step <= STEPS; step++) {
       runUntilStep(step);

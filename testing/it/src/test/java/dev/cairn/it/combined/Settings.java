@@ -28,6 +28,7 @@ record Settings(long seed) {
             List.of(
                 "storage.api-version=2",
                 "storage.enable-ttl=true",
+                "backup.allow-plaintext=true",
                 "disk.slow-threshold=2s",
                 "disk.hang-threshold=3s",
                 "raft-engine.target-file-size=" + pick(random, "1MiB", "16MiB"),

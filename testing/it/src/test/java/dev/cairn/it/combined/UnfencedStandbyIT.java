@@ -14,21 +14,25 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 final class UnfencedStandbyIT {
   @Test
-  void aWriterReplicatesAndCutsOverWithoutAFence() {
+  void aWriterReplicatesAndCutsOverWithoutAFenceOnlyIfThatIsAllowed() {
     try (var site = new Site("east")) {
       site.createKeyspace();
       var put = new ArrayList<>(List.of("txn", "put", "k", "1", "--keyspace=DEFAULT"));
       put.addAll(site.flags("--pd", "--"));
       Command.cairn(put).assertSuccess();
 
-      var replicator = BackgroundCommand.start(replicate(site));
+      var refused = Command.cairn(replicate(site));
+      assertThat(refused.code()).isOne();
+      assertThat(refused.output()).contains("cannot fence the standby", "permission denied");
+      var replicator = BackgroundCommand.start(replicate(site, "--allow-unfenced"));
       try {
         var status =
             awaiting("the standby follows")
                 .failFast(() -> assertThat(replicator.result()).isEmpty())
                 .until(() -> Command.cairn(replicate(site, "--status")), ran -> ran.code() == 0);
         assertThat(status.output()).contains("accepts other writers", "permission denied");
-        assertThat(Command.cairn(replicate(site, "--cut-over")).checkedOutput())
+        assertThat(Command.cairn(replicate(site, "--cut-over")).code()).isOne();
+        assertThat(Command.cairn(replicate(site, "--cut-over", "--allow-unfenced")).checkedOutput())
             .contains("the old primary is not fenced");
       } finally {
         replicator.stop();

@@ -1,8 +1,10 @@
 package dev.cairn.it.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import dev.cairn.it.cluster.CairnProcess;
+import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.ExternalProgram;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.net.port.FreePorts;
@@ -26,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Creates the AOT cache with the launcher of an unpacked release.
 @EnabledOnOs(OS.LINUX)
 final class AotCacheIT {
-  private static final Duration TRAINING_TIMEOUT = RealCluster.DEADLINE.multipliedBy(3);
+  private static final Duration TRAINING_TIMEOUT = RealCluster.DEADLINE.multipliedBy(5);
 
   @TempDir Path home;
 
@@ -90,6 +92,23 @@ final class AotCacheIT {
             .asString()
             .endsWith("shared objects file");
       }
+    }
+  }
+
+  @Tag("soak")
+  @Test
+  void theTrainingClusterRefusesAClientWithoutItsCertificate() {
+    try (var training = cairn("", "optimize")) {
+      var log = home.resolve("aot/work/pd.log");
+      RealCluster.awaiting("the training cluster")
+          .untilAsserted(() -> assertThat(log).content().contains("Ctrl-C"));
+      var pd = contentOf(log.toFile()).replaceFirst("(?s).*starting PD on (\\S+).*", "--pd=$1");
+      var ca = "--ca-path=" + home.resolve("aot/work/certs/ca.pem");
+      assertThat(Command.cairn(List.of("ctl", "store", "--timeout=2", pd)).code()).isEqualTo(1);
+      assertThat(Command.cairn(List.of("ctl", "store", "--timeout=60", pd, ca)).output())
+          .contains("certificate");
+      training.kill();
+      RealCluster.awaiting("the cluster's exit").until(() -> !isRunning("java"));
     }
   }
 

@@ -37,6 +37,9 @@ final class PlaygroundIT {
       awaitReady(playground);
       assertThat(playground.output()).contains("127.0.0.1:" + pdPort);
       assertServesThePrintedDashboard(playground, pdPort);
+      assertThat(Command.cairn(List.of("ctl", "store", "--pd=127.0.0.1:" + pdPort)).checkedOutput())
+          .as("the names of the processes and logs")
+          .contains("store-1");
       try (var client = CairnClient.connect("127.0.0.1:" + pdPort)) {
         assertThatThrownBy(() -> client.raw().put("session", "a", Duration.ofHours(1)))
             .hasMessageContaining("--api-version 2");

@@ -43,6 +43,11 @@ final class Builds {
     return cairn(servers + File.pathSeparator + servers.replace("*", "control/*"));
   }
 
+  /// `cairn` of a release that does not know `security.allow-plaintext`.
+  static List<String> beforePlaintextCheck() {
+    return cairn(ReleasedBuild.RELEASE_0_4.classPath());
+  }
+
   /// `cairn` of this build.
   static List<String> current() {
     return cairn(CairnProcess.classPath());

@@ -48,6 +48,16 @@ final class HostCommandsIT {
   }
 
   @Test
+  void aCheckFindsPlaintextAddresses() throws IOException {
+    site.writeTopology("current", 1, 3, "", "");
+    site.turnTlsOff();
+    var check = site.cluster("check");
+    assertThat(check.code()).isEqualTo(1);
+    assertThat(check.output())
+        .contains("client-urls 0.0.0.0:2379", "server.addr 0.0.0.0:20160", "[pd-config]");
+  }
+
+  @Test
   @Tag("soak")
   void theReleaseOfTheFileJudgesTheSettings() throws IOException {
     site.pack("old", Builds.released());

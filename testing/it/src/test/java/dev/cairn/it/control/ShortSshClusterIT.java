@@ -62,10 +62,16 @@ final class ShortSshClusterIT {
   private void refuseHarmfulChanges() throws IOException {
     var topology = Files.readString(site.topology());
     var storage = site.topology().resolveSibling("backups");
-    assertThat(
-            site.admin(1, "backup", "schedule", "set", "--storage=" + storage, "--retention=90d")
-                .checkedOutput())
-        .contains("backups are not encrypted");
+    var key = Files.writeString(storage.resolveSibling("backup.key"), "ab".repeat(32));
+    site.admin(
+            1,
+            "backup",
+            "schedule",
+            "set",
+            "--storage=" + storage,
+            "--retention=90d",
+            "--key-file=" + key)
+        .assertSuccess();
     var backup = "\n[backup]\nstorage = '" + storage + "'\n";
     var process = pid(0);
     var onlineChanges =
@@ -90,6 +96,7 @@ final class ShortSshClusterIT {
         .contains(
             "data has api-version = 2",
             "keeps backups for 90d",
+            "backups are not encrypted",
             "region-max-keys must not be below",
             "no server was changed");
     assertThat(pid(0)).isEqualTo(process);
@@ -97,9 +104,10 @@ final class ShortSshClusterIT {
       Files.delete(file);
     }
 
-    Files.writeString(site.topology(), topology + backup + "retention = '2d'");
+    Files.writeString(
+        site.topology(), topology + backup + "retention = '2d'\nkey-file = '" + key + "'");
     assertThat(site.cluster("apply", "--dry-run").checkedOutput())
-        .contains("retention from 90d to 2d", "deletes", "backups are not encrypted");
+        .contains("retention from 90d to 2d", "deletes");
     site.admin(1, "backup", "schedule", "remove").assertSuccess();
     Files.writeString(site.topology(), topology);
   }

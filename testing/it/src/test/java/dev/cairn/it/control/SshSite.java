@@ -150,6 +150,12 @@ final class SshSite implements AutoCloseable {
     Files.writeString(topology(), text + more);
   }
 
+  /// Changes the topology file, which then has no roles either.
+  void turnTlsOff() throws IOException {
+    Files.writeString(
+        topology(), Files.readString(topology()).replaceFirst("roles = .*", "tls = false"));
+  }
+
   /// The table of an HTTP server `api` on that host.
   String httpServer(int number) {
     return "[http.api]\nhost = '" + host(number).ipv4() + "'\n[http-config]\n" + Builds.HTTP_CONFIG;

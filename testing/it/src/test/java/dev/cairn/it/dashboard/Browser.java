@@ -63,6 +63,14 @@ final class Browser implements AutoCloseable {
     command("/url", Map.of("url", url));
   }
 
+  /// Lays pages out for a screen of this width in pixels, or for the window if it is 0.
+  void setWidth(int width) {
+    var metrics = Map.of("width", width, "height", 0, "deviceScaleFactor", 0, "mobile", false);
+    command(
+        "/goog/cdp/execute",
+        Map.of("cmd", "Emulation.setDeviceMetricsOverride", "params", metrics));
+  }
+
   /// Runs the body of a JavaScript function in the page and returns its result.
   JsonNode run(String script, String... arguments) {
     return command("/execute/sync", Map.of("script", script, "args", List.of(arguments)));

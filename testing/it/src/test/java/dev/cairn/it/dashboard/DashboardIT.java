@@ -8,16 +8,21 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.cairn.client.CairnClient;
+import dev.cairn.client.internal.WriteFence;
+import dev.cairn.client.internal.WriteFences;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.Ctl;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.PauseMonitor;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.load.Load;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -150,6 +155,7 @@ final class DashboardIT {
     browser.saveScreenshot(
         SCREENSHOTS.resolve(test.getTestMethod().orElseThrow().getName() + ".png"));
     browser.open("about:blank");
+    browser.setWidth(0);
     assertThat(takeErrorsExceptOfAPause(reporter)).isEmpty();
   }
 
@@ -210,6 +216,149 @@ final class DashboardIT {
   }
 
   @Test
+  void aFenceIsShownAsCairnStatusShowsIt() {
+    open(follower(), "overview");
+    try (var connection = cluster.caller().connect(RealCluster.DEADLINE)) {
+      new WriteFences(connection)
+          .put(
+              WriteFence.of(
+                  WriteFence.WHOLE_CLUSTER, WriteFence.Reason.CUT_OVER, 0, ByteString.EMPTY));
+      assertVerdict("fenced", "The cluster refuses writes (cut-over)");
+      awaitText(".verdict h2", "The cluster refuses writes");
+      browser.saveScreenshot(SCREENSHOTS.resolve("fence.png"));
+    } finally {
+      Ctl.run(cluster, "fence", "remove").assertSuccess();
+    }
+    browser.await("#verdict[data-verdict=healthy]");
+  }
+
+  @Test
+  void aLostQuorumIsShownOnEveryPageWithFiguresThatAgree() {
+    open(follower(), "overview");
+    browser.await("#verdict[data-verdict=healthy]");
+    var survivor = cluster.awaitLeader(ByteString.copyFromUtf8(WRITTEN_KEY));
+    cluster.stores().stream()
+        .filter(store -> !store.equals(survivor))
+        .forEach(store -> store.process().kill());
+
+    awaiting("the page names Regions without a leader")
+        .until(
+            () -> browser.texts(".verdict").getFirst().matches("(?s).*(known leader|majority).*"));
+    assertThat(browser.texts(".verdict h2")).doesNotContain("The cluster is healthy");
+    browser.saveScreenshot(SCREENSHOTS.resolve("lost-quorum-early.png"));
+    assertVerdict("unavailable", "without a majority of live replicas");
+    browser.saveScreenshot(SCREENSHOTS.resolve("lost-quorum.png"));
+
+    goTo("topology");
+    assertThat(browser.texts("[data-store-id] .node-numbers"))
+        .hasSize(3)
+        .allMatch(numbers -> numbers.matches("(?s)Leaders\\s+0\\s.*"));
+    assertThat(browser.run("return document.body.textContent").asText()).doesNotContain("(..)");
+    goTo("events");
+    awaitText("#recoveries tr[data-state='no quorum']", "Store\u00a0" + cluster.storeId(survivor));
+    browser.saveScreenshot(SCREENSHOTS.resolve("lost-quorum-events.png"));
+
+    cluster.start();
+    browser.await("#verdict[data-verdict=healthy]");
+  }
+
+  @Test
+  void aFailedScheduledBackupIsShownWithItsReason(@TempDir Path storage) throws IOException {
+    cluster.cairn("backup", "schedule", "set", "--storage=" + storage, "--wait").assertSuccess();
+    try {
+      open(follower(), "jobs");
+      awaitText("tr[data-state=succeeded]", "Scheduled backup");
+      try (var catalogs = Files.list(storage.resolve("schedule"))) {
+        var catalog = catalogs.findFirst().orElseThrow();
+        Files.move(catalog, storage.resolve("moved"));
+        Files.createFile(catalog);
+      }
+      assertThat(cluster.cairn("backup", "schedule", "run", "--wait").code()).isEqualTo(1);
+
+      awaitText("tr[data-state=failed]", "Scheduled backup");
+      awaitText("tr.remedy", storage.toString());
+      browser.saveScreenshot(SCREENSHOTS.resolve("failed-backup-jobs.png"));
+      goTo("overview");
+      assertVerdict("degraded", "Backup schedule: the last run failed");
+      browser.saveScreenshot(SCREENSHOTS.resolve("failed-backup.png"));
+      goTo("backup");
+      assertThat(browser.texts("dt"))
+          .filteredOn(term -> term.contains("Recoverable"))
+          .hasSizeLessThan(2);
+    } finally {
+      cluster.cairn("backup", "schedule", "remove").assertSuccess();
+    }
+  }
+
+  /// Waits until the Overview and `cairn status` both give this verdict and reason.
+  private void assertVerdict(String verdict, String reason) {
+    browser.await("#verdict[data-verdict=" + verdict + "]");
+    awaitText(".verdict li", reason);
+    awaiting("cairn status agrees")
+        .untilAsserted(() -> {
+          var status = cluster.cairn("status");
+          assertThat(status.output()).containsPattern("cluster +" + verdict).contains(reason);
+          assertThat(status.code()).isEqualTo(1);
+        });
+  }
+
+  @Test
+  void aBlockingLockShowsItsCommandAndItsWholeKeyOnANarrowScreen() {
+    var key = "~заказ/日本語/" + "long/".repeat(15) + "end";
+    try (var client = cluster.cairnClient().name("orders").connect();
+        var holder = client.txn().beginPessimistic()) {
+      holder.put(key, "1");
+      var waiter = CompletableFuture.runAsync(() -> lockWhenFree(client, key));
+      browser.setWidth(900);
+      open(follower(), "clients");
+      awaitText("tr.remedy code", "cairn ctl abort " + holder.startTimestamp());
+      awaitText("[aria-label='Oldest locks'] .key", key);
+      assertThat(cluster.cairn("ctl", "clients").output()).contains(key);
+      assertFitsTheScreen("[aria-label='Oldest locks'], [aria-label='Oldest locks'] .key");
+      browser.saveScreenshot(SCREENSHOTS.resolve("clients-narrow.png"));
+      holder.rollback();
+      waiter.join();
+    }
+    browser.setWidth(390);
+    goTo("overview");
+    assertFitsTheScreen("[aria-label='Fault tolerance']");
+  }
+
+  private static void lockWhenFree(CairnClient client, String key) {
+    awaiting("the lock is free")
+        .ignoreExceptions()
+        .untilAsserted(() -> {
+          try (var waiter = client.txn().beginPessimistic()) {
+            waiter.put(key, "2");
+          }
+        });
+  }
+
+  private void assertFitsTheScreen(String selector) {
+    var hidden =
+        "return [...document.querySelectorAll(arguments[0])].map(e => e.scrollWidth - e.clientWidth)";
+    assertThat(browser.run(hidden, selector)).map(JsonNode::asInt).containsOnly(0);
+  }
+
+  @Test
+  void aSelectionSurvivesWhenItsRowMoves() {
+    open(follower(), "overview");
+    var selected =
+        browser.run(
+            """
+            return import('/dashboard/assets/js/dom.js').then(({h, patch}) => {
+              const list = document.body.appendChild(h('ul'));
+              const show = (...ids) => patch(list, ids.map(id => h('li', {'data-key': id}, id)));
+              show('a', 'b', 'c');
+              getSelection().selectAllChildren(list.lastChild);
+              show('c', 'b', 'a');
+              return getSelection() + ' in ' + list.textContent;
+            });
+            """);
+    assertThat(selected.asText()).isEqualTo("c in cba");
+  }
+
+  @Test
   void failedRequestsContentionAndJobsAreShown(@TempDir Path backup) {
     for (var store : cluster.stores()) {
       store.post("/config", "{\"slow-log-threshold\": \"1ms\"}").assertOk();
@@ -259,6 +408,17 @@ final class DashboardIT {
   }
 
   @Test
+  void aSearchThatPdDoesNotAnswerShowsNoEarlierMatch() {
+    open(follower(), "regions");
+    browser.run("location.hash = '#/regions?by=raw&q=orders/42'");
+    browser.await("tr[data-match=true]");
+    browser.run(
+        "window.fetch = () => Promise.reject(new Error()); location.hash = '#/regions?q=a'");
+    browser.await("#freshness[data-stale=true]");
+    assertThat(browser.has("tr[data-match=true]")).isFalse();
+  }
+
+  @Test
   void aSlowPdGetsMoreTimeOnTheNextAttempt() {
     open(follower(), "overview");
     browser.run(
@@ -272,8 +432,23 @@ final class DashboardIT {
     open(follower(), "keys");
     var shares =
         browser.run(
-            "return import('/dashboard/assets/js/charts/heat-grid.js').then(grid => grid.hottestRanges({times: [0, 1], keys: [], regions: [1, 6], columns: [[2, 1]], rows: 2}).map(range => range.share))");
+            "return import('/dashboard/assets/js/charts/heat-grid.js').then(grid => grid.hottestRanges({times: [0, 1], keys: [], regions: [1, 6], columns: [[2, 1]], joined: [[]], rows: 2}).map(range => range.share))");
     assertThat(shares).map(JsonNode::asDouble).containsExactly(0.75, 0.25);
+  }
+
+  @Test
+  void theLoadOfARegionThatHasSplitKeepsItsWholeRange() {
+    open(follower(), "keys");
+    var ranges =
+        browser.run(
+            """
+            return import('/dashboard/assets/js/charts/heat-grid.js').then(grid =>
+              grid.hottestRanges(grid.heatGrid({
+                times: [0, 1, 2], keys: ['a', 'm', 'z'], regions: [1, 1],
+                joined: [[{first: 0, last: 1}], []], load: [[3, 3], [2, 0]]
+              }, 'load')).map(({start, end, share}) => `${start}-${end} ${share}`));
+            """);
+    assertThat(ranges).map(JsonNode::asText).containsExactly("a-z 0.75", "a-m 0.25");
   }
 
   @Test

@@ -51,6 +51,7 @@ final class CommandTable {
           entry("operator", "is a server and needs Kubernetes: ShortOperatorIT"),
           entry("http", "is a server: HttpBankIT"),
           entry("token create", "its effect needs an HTTP server with roles: HttpRolesIT"),
+          entry("token enable", "its effect needs a recovery of PD: PdRecoverIT"),
           entry("token list", "its effect needs an HTTP server with roles: HttpRolesIT"),
           entry("token revoke", "its effect needs an HTTP server with roles: HttpRolesIT"),
           entry("gateway", "is a server: GatewayIT"),
@@ -422,7 +423,7 @@ final class CommandTable {
   }
 
   private static boolean hasBenchmarkKey(ClusterObserver cluster) {
-    return cluster.client().raw().scan(Range.prefix("0")).iterator().hasNext();
+    return cluster.client().raw().scan(Range.prefix("bench-k/")).iterator().hasNext();
   }
 
   private static long metricsPages(ClusterObserver cluster, String name) {

@@ -116,7 +116,7 @@ final class WriteFenceIT {
         .containsPattern("\\(all\\) +cut-over")
         .containsPattern("warning: .*" + store.address());
     assertThat(cluster.cairn("status").output())
-        .containsPattern("write fence +the cluster refuses writes \\(cut-over\\)");
+        .containsPattern("write fence +The cluster refuses writes \\(cut-over\\)");
 
     cluster.start();
     assertRefused();

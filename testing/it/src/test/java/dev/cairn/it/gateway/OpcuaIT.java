@@ -61,7 +61,7 @@ final class OpcuaIT {
 
   @Test
   void aCounterIsStoredOnceThroughACutARestartAndAnOutage() throws Exception {
-    login = "username = 'gateway'\npassword-path = '" + dir.resolve("password") + "'";
+    login = passwordLogin();
     startServer("secret");
     startGateway(OVEN);
     awaitCounter();
@@ -114,7 +114,7 @@ final class OpcuaIT {
 
   @Test
   void aQueueOfOneIsCountedAndAnUnknownNamespaceStopsNoOtherNode() throws Exception {
-    login = "username = 'gateway'\npassword-path = '" + dir.resolve("password") + "'";
+    login = passwordLogin();
     startServer("secret");
     server.limitQueues(1);
     var mapping = OVEN + "values.u = 'nsu=urn:absent;s=X'";
@@ -171,6 +171,11 @@ final class OpcuaIT {
             GatewayConfig.of(ConfigSource.toml("gateway", config)),
             new Mapping(ConfigSource.toml("mapping", mapping)));
     gateway.start();
+  }
+
+  private static String passwordLogin() {
+    return "username = 'gateway'\nallow-unverified-server = true\npassword-path = '%s'"
+        .formatted(dir.resolve("password"));
   }
 
   private void count() {

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 final class LatePdIT {
   @RegisterExtension static final NetworkExtension HOSTS = new NetworkExtension();
 
+  private static final String ALLOW_PLAINTEXT = "--set=security.allow-plaintext=true";
   private static final String PD = "late." + Host.DOMAIN + ":2379";
   private static final int SIGTERM_EXIT = 143;
 
@@ -53,6 +54,7 @@ final class LatePdIT {
     line.addAll(List.of("--data-dir", network.home().resolve(host.name()).toString()));
     line.addAll(List.of("--client-urls", "http://" + host.dnsName() + ":2379"));
     line.addAll(List.of("--peer-urls", "http://[" + host.ipv6() + "]:2380"));
+    line.add(ALLOW_PLAINTEXT);
     line.addAll(List.of(more));
     return host.cairn(host.name(), line);
   }
@@ -63,6 +65,7 @@ final class LatePdIT {
     var dataDir = network.home().resolve(host.name());
     var line = new ArrayList<>(List.of("store", "--pd", PD, "--data-dir", dataDir.toString()));
     line.addAll(List.of("--addr", address, "--status-addr", status, "--set", "pd.call-timeout=1s"));
+    line.add(ALLOW_PLAINTEXT);
     var caller = new Caller(TlsConfig.NONE, () -> List.of(PD), Duration.ofSeconds(60));
     return new Member(
         host.cairn(host.name(), line), address, address, status, address, dataDir, caller);

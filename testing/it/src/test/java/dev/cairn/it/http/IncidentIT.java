@@ -83,7 +83,7 @@ final class IncidentIT {
       assertThat(status.output())
           .contains("degraded", "Transaction " + transaction + " of the client 'writer'");
       assertThat(cluster.admin("ctl", "clients"))
-          .containsPattern(transaction + " +writer +\\d+s +\\S+order/1 +\\d+s +\\d+ +admin");
+          .containsPattern(transaction + " +writer +\\d+s +\\[\\w+] order/1 +\\d+s +\\d+ +admin");
       assertThat(cluster.run("viewer", "ctl", "abort", transaction).output())
           .contains("permission denied");
       assertThat(write).isNotDone();

@@ -116,13 +116,14 @@ final class Life {
     long beginTs = site.now();
     site.maintain().forceNewPdCluster();
     site.recoverPd("--from-old-member");
+    site.recoverPd("--resume");
     workload.adoptPlaceholders(beginTs);
     schedule.awaitProtection();
   }
 
   private void recoverPdFromFile() throws IOException {
     var file = sandbox.newPath("metadata");
-    site.run("ctl metadata save " + file);
+    site.run("ctl metadata save --allow-plaintext " + file);
     write();
     long beginTs = site.now();
     site.maintain().replacePdWithEmptyOne();
@@ -165,6 +166,7 @@ final class Life {
     boolean recovers = sandbox.below(2) == 0;
     if (recovers) {
       site.recoverPd("--from-old-member");
+      site.recoverPd("--resume");
     }
     long now = site.now();
     model.changed(old.state(), Math.min(lastTs, now), now, /* isLogPaused= */ false);

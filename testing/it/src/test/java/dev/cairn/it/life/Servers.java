@@ -97,6 +97,7 @@ final class Servers implements AutoCloseable {
     storage.enable-ttl = %b
     storage.reserve-space = '0B'
     storage.flow-control.enable = false
+    backup.allow-plaintext = true
     disk.scrub-bytes-per-sec = '0B'
     raftstore.pd-store-heartbeat-tick-interval = '2s'
     raft-engine.target-file-size = '1MiB'

@@ -16,9 +16,6 @@ import dev.cairn.tools.io.PdHttpClient;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import kvproto.kvrpcpb.APIVersion;
-import kvproto.kvrpcpb.Context;
-import kvproto.kvrpcpb.GetRequest;
 import kvproto.kvrpcpb.UnsafeDestroyRangeRequest;
 import kvproto.tikvpb.TikvGrpc;
 
@@ -108,43 +105,6 @@ final class Site implements AutoCloseable {
               assertThat(response).isEqualTo(response.getDefaultInstanceForType());
             });
       }
-    }
-  }
-
-  /// Returns once every replica of a transactional key has the value, which is empty for no value.
-  /// A replica read waits until its replica has applied all committed writes.
-  void awaitOnEveryReplica(State.Key key, String value) {
-    var codec = client(key.keyspace()).txn().context().codec();
-    var wire = codec.toWire(ByteString.copyFromUtf8(key.name()));
-    var stored = ByteString.copyFrom(codec.toStored(wire).bytes());
-    try (var connection = servers.connect()) {
-      Sandbox.await(
-          "every replica of %s has '%s'".formatted(key, value),
-          () -> {
-            var found = PdClient.await(connection.pd().region(stored));
-            assertThat(found).isPresent();
-            var region = found.get().getRegion();
-            for (var peer : region.getPeersList()) {
-              var context =
-                  Context.newBuilder()
-                      .setApiVersion(hasKeyspaces() ? APIVersion.V2 : APIVersion.V1)
-                      .setRegionId(region.getId())
-                      .setRegionEpoch(region.getRegionEpoch())
-                      .setPeer(peer)
-                      .setReplicaRead(true);
-              var request =
-                  GetRequest.newBuilder().setContext(context).setKey(wire).setVersion(now());
-              var store = connection.stores().address(peer.getStoreId()).join();
-              var response =
-                  connection
-                      .call(store, TikvGrpc.getKvGetMethod(), request.build(), RealCluster.DEADLINE)
-                      .get();
-              assertThat(response.hasRegionError() || response.hasError())
-                  .as("an error in %s", response)
-                  .isFalse();
-              assertThat(response.getValue().toStringUtf8()).as("on %s", store).isEqualTo(value);
-            }
-          });
     }
   }
 

@@ -79,21 +79,8 @@ record Workload(Sandbox sandbox, Site site, Model model, Schedule schedule) {
                 .deleteRange(wire(start), wire(end)));
   }
 
-  /// `UnsafeDestroyRange` bypasses Raft and requires an idle range. A follower learns of the last
-  /// commit only with the next heartbeat, and would apply it after the deletion.
   void destroyTxnRange() {
-    awaitReplicas();
     deleteRange(State.Kind.TXN, (start, end) -> site.destroyRange(wire(start), wire(end)));
-    awaitReplicas();
-  }
-
-  private void awaitReplicas() {
-    for (var keyspace : model.current().enabled()) {
-      for (int i = 0; i < KEYS; i++) {
-        var key = key(keyspace, State.Kind.TXN, i);
-        site.awaitOnEveryReplica(key, model.current().pairs().getOrDefault(key, ""));
-      }
-    }
   }
 
   private void deleteRange(State.Kind kind, BiConsumer<State.Key, State.Key> deletion) {

@@ -104,6 +104,11 @@ final class PdRecoverIT {
     cluster.pd().post("/pd/api/v1/admin/reset-ts", "{\"tso\": \"" + ahead + "\"}").assertOk();
   }
 
+  private String tokenId(String list, String name) {
+    var row = run(0, list).lines().filter(line -> line.contains(name)).findAny().orElseThrow();
+    return row.substring(0, row.indexOf(' '));
+  }
+
   private KVGrpc.KVBlockingStub etcd() {
     // A channel from before a restart of PD may still be backing off.
     cluster.channels().forget(cluster.pd().address());
@@ -119,7 +124,10 @@ final class PdRecoverIT {
     run(0, "ctl config set leader-schedule-limit 77");
     run(0, "log start --storage " + home.resolve("log"));
     etcd().put(PutRequest.newBuilder().setKey(ETCD_KEY).build());
+    run(0, "token create former");
+    run(0, "token create current");
     run(0, "ctl metadata save " + file);
+    run(0, "token revoke " + tokenId("token list", "former"));
     assertThat(run(1, "ctl metadata save " + file)).contains("--overwrite");
     run(0, "ctl keyspace create later");
     long shop = write("shop");
@@ -146,6 +154,9 @@ final class PdRecoverIT {
     run(0, "log flush");
     var range = RangeRequest.newBuilder().setKey(ETCD_KEY).build();
     assertThat(etcd().range(range).getCount()).isEqualTo(1);
+    assertThat(run(0, "token list")).doesNotContain("former", "current");
+    run(0, "token enable " + tokenId("token list --disabled", "current"));
+    assertThat(run(0, "token list")).contains("current").doesNotContain("former");
     assertThat(run(0, "ctl gc")).contains("pd-recover");
     run(0, "pd-recover --resume");
     assertThat(run(0, "ctl gc")).doesNotContain("pd-recover");
@@ -200,7 +211,8 @@ final class PdRecoverIT {
     cluster.pd().wipe();
     Files.move(lagging, data);
     restartPd();
-    assertThat(run(0, "pd-recover --from-old-member --keyspace shop=1")).doesNotContain("--resume");
+    assertThat(run(0, "pd-recover --from-old-member --keyspace shop=1")).contains("--resume");
+    run(0, "pd-recover --resume");
     assertWritten("shop", commitTs);
     RealCluster.awaiting("PD knows the second store")
         .until(() -> run(0, "ctl store").contains(second.address().toString()));

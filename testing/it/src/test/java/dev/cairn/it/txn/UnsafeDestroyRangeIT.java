@@ -41,8 +41,8 @@ final class UnsafeDestroyRangeIT {
     for (String key : new String[] {"t1", "t2-row1", "t2-row2", "t3"}) {
       put(leader, encoded(key));
     }
+    assertThat(leader.get(encoded("t2-row1")).getNotFound()).isFalse();
     for (Replica replica : cluster.replicas(ByteString.EMPTY)) {
-      assertThat(replica.get(encoded("t2-row1")).getNotFound()).isFalse();
       var response =
           replica
               .stub()

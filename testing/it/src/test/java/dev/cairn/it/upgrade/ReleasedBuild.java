@@ -25,7 +25,8 @@ public enum ReleasedBuild {
   RELEASE_0_1("78ff326", FormatLevel.LEVEL_1, "cli"),
   RELEASE_0_2("850bf2a7", FormatLevel.LEVEL_2, "cli"),
   RELEASE_0_3("a6ffdb3b", FormatLevel.LEVEL_3, "apps/cli"),
-  RELEASE_0_4("b1a51896", FormatLevel.LEVEL_3, "apps/cli");
+  RELEASE_0_4("b1a51896", FormatLevel.LEVEL_3, "apps/cli"),
+  RELEASE_0_5("f074bc1ef", FormatLevel.LEVEL_3, "apps/cli");
 
   private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(30);
   private static final Path REPOSITORY = Path.of("../..");

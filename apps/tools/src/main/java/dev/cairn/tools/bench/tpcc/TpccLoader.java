@@ -5,6 +5,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.txn.CommitOutcome;
 import dev.cairn.client.txn.TxnClient;
+import dev.cairn.tools.bench.keys.BenchmarkKeys;
 import dev.cairn.tools.check.ParallelRunner;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,7 +71,7 @@ public final class TpccLoader {
   ///
   /// @param parallelism the number of parallel transactions
   public void load(int parallelism) {
-    client.deleteRange(TpccKeys.all(), TpccKeys.prefixEnd(TpccKeys.all()));
+    BenchmarkKeys.delete(client, TpccKeys.all());
     var tasks = new ArrayList<Runnable>();
     addBatches(tasks, ITEMS, BATCH_ROWS, TpccLoader::item);
     for (int w = 1; w <= warehouses; w++) {

@@ -15,11 +15,14 @@ import dev.cairn.client.routing.Router;
 import dev.cairn.client.routing.ScanCursor;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import kvproto.cairnpb.CallReceipt;
 import kvproto.cairnpb.FilteredPage;
 import kvproto.cairnpb.FunctionCall;
 import kvproto.cairnpb.FunctionResult;
@@ -36,6 +39,9 @@ import org.jspecify.annotations.Nullable;
 public final class FunctionCommands {
   /// Stores remember a request id for twice as long.
   private static final Duration RETRY_TIME_MAX = Duration.ofMinutes(5);
+
+  /// For the receipts of one key in one request.
+  private static final int RECEIPT_BYTES_TARGET = 64 << 10;
 
   private final RawSender sender;
   private final Router router;
@@ -93,22 +99,55 @@ public final class FunctionCommands {
                 .thenApply(FunctionCommands::value));
   }
 
+  /// Stores the receipts of another cluster's calls. The codec must have a fence token. Blocks.
+  public void copyReceipts(List<CallReceipt> receipts) {
+    // A batch has each key once, so a key with many receipts takes several rounds.
+    for (var rest = receipts; !rest.isEmpty(); ) {
+      var later = new ArrayList<CallReceipt>();
+      var byKey = new HashMap<ByteString, ByteString>();
+      for (var receipt : rest) {
+        if (byKey.getOrDefault(receipt.getKey(), ByteString.EMPTY).size() < RECEIPT_BYTES_TARGET) {
+          var encoded = FunctionCall.newBuilder().addCopiedReceipts(receipt).build().toByteString();
+          byKey.merge(receipt.getKey(), encoded, ByteString::concat);
+        } else {
+          later.add(receipt);
+        }
+      }
+      var pairs = new ArrayList<KvPair>();
+      byKey.forEach((key, data) ->
+          pairs.add(KvPair.newBuilder().setKey(codec.toWire(key)).setValue(data).build()));
+      var batch = new RawBatch<>(sender, RawRpc.function(true), FunctionCommands::receiptsRequest);
+      executor.await(
+          new RawOperation<>("copy receipts", call -> batch.run(call, pairs, codec, router)));
+      rest = later;
+    }
+  }
+
+  /// Each value is an encoded [FunctionCall], and their concatenation has all their receipts.
+  private static RawCoprocessorRequest receiptsRequest(
+      Context.Builder context, List<KvPair> pairs) {
+    var end = pairs.get(pairs.size() - 1).getKey().concat(ByteString.copyFrom(new byte[1]));
+    return RawCoprocessorRequest.newBuilder()
+        .setContext(context)
+        .addRanges(KeyRange.newBuilder().setStartKey(pairs.get(0).getKey()).setEndKey(end))
+        .setData(ByteString.copyFrom(pairs.stream().map(KvPair::getValue).toList()))
+        .build();
+  }
+
   /// Reads one page of a filtered scan, and moves the cursor. Blocks.
   public List<KvPair> scanPage(ScanCursor cursor, int limit, List<ValueTest> tests) {
-    var step =
-        new RawScanStep(
-            sender,
-            router,
-            (call, request) -> readPage(call, request.start(), request.limit(), tests));
+    var step = new RawScanStep(sender, router, (call, request) -> readPage(call, request, tests));
     return executor.await(step.operation("function scan", cursor, limit)).consume(cursor);
   }
 
   private CompletableFuture<ReadAhead.Page> readPage(
-      RawCall call, ScanCursor cursor, int limit, List<ValueTest> tests) {
+      RawCall call, ReadAhead.Request request, List<ValueTest> tests) {
+    var cursor = request.start();
     var argument =
         ScanArgument.newBuilder()
             .addAllTests(tests)
-            .setLimit(limit)
+            .setLimit(request.limit())
+            .setBytesMax(request.speculativeBytes())
             .setReverse(cursor.isReverse())
             .build();
     var source =

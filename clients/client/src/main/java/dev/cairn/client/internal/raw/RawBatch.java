@@ -113,13 +113,13 @@ final class RawBatch<Q, R extends MessageLite> {
   /// Sorted items. Each request takes those at the front that lie in one Region.
   private final class Part implements RawSender.RequestSource<Q> {
     private final List<Item> items;
-    private final ResponseBudget share;
+    private final int allItems;
     private int done;
     private int inRequest;
     private int inRequestMax = Integer.MAX_VALUE;
 
     Part(List<Item> items, int allItems) {
-      this.share = budget.share(items.size(), allItems);
+      this.allItems = allItems;
       this.items = items;
     }
 
@@ -134,6 +134,12 @@ final class RawBatch<Q, R extends MessageLite> {
     }
 
     @Override
+    public int valueBytes() {
+      // A large value is alone in its part, or nearly.
+      return items.get(done).pair.getValue().size();
+    }
+
+    @Override
     public Q build(RegionLocation location, Context.Builder context) {
       var pairs =
           items.subList(done, items.size()).stream()
@@ -142,11 +148,12 @@ final class RawBatch<Q, R extends MessageLite> {
               .map(Item::pair)
               .toList();
       inRequest = pairs.size();
-      return builder.apply(share.addTo(context), pairs);
+      return builder.apply(budget.addTo(context, inRequest, allItems), pairs);
     }
 
     @Override
     public boolean shrink() {
+      budget.onTooLarge();
       inRequestMax = inRequest / 2;
       return inRequestMax > 0;
     }

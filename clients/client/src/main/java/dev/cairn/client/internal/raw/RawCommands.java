@@ -7,7 +7,6 @@ import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.ReadAhead;
 import dev.cairn.client.routing.RegionLocation;
-import dev.cairn.client.routing.ResponseBudget;
 import dev.cairn.client.routing.Router;
 import dev.cairn.client.routing.ScanCursor;
 import java.time.Duration;
@@ -36,9 +35,6 @@ import org.jspecify.annotations.Nullable;
 /// Creates the raw operations of one key space. All keys are wire keys, and a TTL of 0 means no
 /// expiry. Thread-safe.
 public final class RawCommands {
-  /// The factor by which a scan request shrinks when its response would be too large.
-  private static final int PAGE_DIVISOR = 8;
-
   private final RawSender sender;
   private final Router router;
   private final KeyCodec codec;
@@ -52,8 +48,19 @@ public final class RawCommands {
 
   private <Q, R> RawOperation<R> single(
       String name, RawRpc<Q, R> rpc, ByteString key, Function<Context.Builder, Q> request) {
+    return single(name, rpc, key, 0, request);
+  }
+
+  private <Q, R> RawOperation<R> single(
+      String name,
+      RawRpc<Q, R> rpc,
+      ByteString key,
+      int valueBytes,
+      Function<Context.Builder, Q> request) {
     return new RawOperation<>(
-        name, call -> sender.send(call, rpc, key, context -> request.apply(rawOnly(context))));
+        name,
+        call ->
+            sender.send(call, rpc, key, valueBytes, context -> request.apply(rawOnly(context))));
   }
 
   private <Q, R extends MessageLite> RawOperation<List<R>> batch(
@@ -87,8 +94,8 @@ public final class RawCommands {
             response.getNotFound() ? Optional.empty() : Optional.of(response.getValue()));
   }
 
-  /// Reads the remaining TTL of a key.
-  public RawOperation<Optional<Duration>> ttl(ByteString key) {
+  /// Reads when a key expires.
+  public RawOperation<Optional<RawExpiry>> expiry(ByteString key) {
     return single(
             "ttl",
             RawRpc.GET_TTL,
@@ -97,7 +104,9 @@ public final class RawCommands {
         .map(response ->
             response.getNotFound()
                 ? Optional.empty()
-                : Optional.of(Duration.ofSeconds(response.getTtl())));
+                : Optional.of(
+                    new RawExpiry(
+                        Duration.ofSeconds(response.getTtl()), response.getCairnExpiry())));
   }
 
   /// Sets the value of a key.
@@ -107,6 +116,7 @@ public final class RawCommands {
             "put",
             RawRpc.PUT,
             key,
+            value.size(),
             context ->
                 RawPutRequest.newBuilder()
                     .setContext(context)
@@ -123,6 +133,7 @@ public final class RawCommands {
         "compare-and-swap",
         RawRpc.COMPARE_AND_SWAP,
         key,
+        value.size(),
         context ->
             RawCASRequest.newBuilder()
                 .setContext(context)
@@ -251,13 +262,12 @@ public final class RawCommands {
   }
 
   private RawOperation<ReadAhead.Step> scan(ScanCursor cursor, int limit, RawScanRequest options) {
-    var budget = ResponseBudget.current();
     var step =
         new RawScanStep(
             sender,
             router,
             (call, request) -> {
-              var source = new PageRequest(request, options, budget);
+              var source = new PageRequest(request, options);
               return sender.send(call, RawRpc.SCAN, source).thenApply(source::toPage);
             });
     return step.operation("scan", cursor, limit);
@@ -266,23 +276,20 @@ public final class RawCommands {
   private static final class PageRequest implements RawSender.RequestSource<RawScanRequest> {
     private final ScanCursor cursor;
     private final RawScanRequest options;
-    private final ResponseBudget budget;
-    private int limit;
+    private ReadAhead.Request request;
 
-    PageRequest(ReadAhead.Request request, RawScanRequest options, ResponseBudget budget) {
+    PageRequest(ReadAhead.Request request, RawScanRequest options) {
       this.cursor = request.start();
-      this.limit = request.limit();
+      this.request = request;
       this.options = options;
-      this.budget = budget.perResponse(request.bytesMax());
     }
 
     ReadAhead.Page toPage(RawSender.Served<RawScanResponse> served) {
       var response = served.response();
-      budget.charge(response);
       return response.hasCairnResumeAfter()
           ? new ReadAhead.Page(
               cursor, served.location(), response.getKvsList(), response.getCairnResumeAfter())
-          : ReadAhead.Page.of(cursor, served.location(), response.getKvsList(), limit);
+          : ReadAhead.Page.of(cursor, served.location(), response.getKvsList(), request.limit());
     }
 
     @Override
@@ -303,19 +310,19 @@ public final class RawCommands {
     @Override
     public RawScanRequest build(RegionLocation location, Context.Builder context) {
       return options.toBuilder()
-          .setContext(budget.addTo(rawOnly(context)))
+          .setContext(rawOnly(context).setCairnResponseBytesMax(request.bytesMax()))
           .setStartKey(cursor.startKey(location))
           .setEndKey(cursor.endKey())
           .setReverse(cursor.isReverse())
-          .setLimit(limit)
+          .setLimit(request.limit())
           .build();
     }
 
     @Override
     public boolean shrink() {
-      boolean canShrink = limit > 1;
-      limit = Math.max(1, limit / PAGE_DIVISOR);
-      return canShrink;
+      var smaller = request.shrink();
+      request = smaller == null ? request : smaller;
+      return smaller != null;
     }
   }
 }

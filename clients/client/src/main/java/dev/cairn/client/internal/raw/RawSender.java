@@ -65,6 +65,11 @@ public final class RawSender {
       return false;
     }
 
+    /// The size of the value that it writes, if that may be large.
+    default int valueBytes() {
+      return 0;
+    }
+
     /// Makes the next request smaller. Returns false if that is impossible.
     default boolean shrink() {
       return false;
@@ -82,12 +87,26 @@ public final class RawSender {
   /// Sends a request for one wire key.
   public <Q, R> CompletableFuture<R> send(
       RawCall call, RawRpc<Q, R> rpc, ByteString key, Function<Context.Builder, Q> request) {
+    return send(call, rpc, key, 0, request);
+  }
+
+  <Q, R> CompletableFuture<R> send(
+      RawCall call,
+      RawRpc<Q, R> rpc,
+      ByteString key,
+      int valueBytes,
+      Function<Context.Builder, Q> request) {
     var stored = codec.toStored(key);
     var source =
         new RequestSource<Q>() {
           @Override
           public Key lookupKey() {
             return stored;
+          }
+
+          @Override
+          public int valueBytes() {
+            return valueBytes;
           }
 
           @Override
@@ -153,6 +172,7 @@ public final class RawSender {
 
     /// Returns false if the request has to wait, after which it is routed anew.
     private boolean tryAdmit(Destination destination) {
+      router.limiter().beforeWrite(destination, source.valueBytes());
       var permit = router.limiter().tryAcquire(destination);
       if (permit != null) {
         onAdmitted(destination, permit);
@@ -182,7 +202,7 @@ public final class RawSender {
     }
 
     /// Reports an attempt to the limiter. One that failed keeps its place for the retry, unless a
-    /// quota refused it.
+    /// quota refused it, or it has to take turns with other calls for large values.
     private void report(SendOutcome<R> delivery) {
       var response = delivery.response();
       var outcome =
@@ -193,8 +213,10 @@ public final class RawSender {
                   : Result.OTHER;
       var ended = Objects.requireNonNull(admission);
       if (outcome == Result.SERVED) {
+        router.limiter().onServed(ended.destination, Objects.requireNonNull(response));
         ended.permit.release(backoff == null ? outcome : Result.SERVED_UNTIMED);
-      } else if (outcome == Result.SERVED_UNTIMED) {
+      } else if (outcome == Result.SERVED_UNTIMED
+          || (outcome == Result.OVERLOADED && router.limiter().hasLargeValues(ended.destination))) {
         admission = null;
         ended.permit.release(outcome);
       } else {

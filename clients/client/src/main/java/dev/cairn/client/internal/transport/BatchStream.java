@@ -32,6 +32,9 @@ final class BatchStream extends ClientCall.Listener<BatchCommandsResponse> {
   interface Listener {
     void onResponse(PendingRequest<?, ?> request, BatchCommandsResponse.Response response);
 
+    /// The store has responded to a request that was forgotten.
+    void onLateResponse();
+
     /// The store is shutting down; [#onEnd] follows.
     void onDrained();
 
@@ -136,6 +139,8 @@ final class BatchStream extends ClientCall.Listener<BatchCommandsResponse> {
       var request = sent.remove(responses.getRequestIds(i));
       if (request != null) {
         listener.onResponse(request, responses.getResponses(i));
+      } else {
+        listener.onLateResponse();
       }
     }
     endIfReplacedAndIdle();

@@ -23,6 +23,8 @@ final class SilenceDetector {
   /// How long a silent store is still checked, and so avoided, while no request waits for it.
   private static final long IDLE_NANOS_MAX = 60_000_000_000L;
 
+  private static final long PAUSE_NANOS_MIN = 500_000_000;
+
   /// The connection.
   interface Listener {
     boolean hasPendingRequests();
@@ -43,12 +45,18 @@ final class SilenceDetector {
   private final Listener listener;
   private final long stepNanos;
   private final Duration checkTimeout;
+
+  /// A step that is this late shows a pause of this process, such as for garbage collection.
+  private final long pauseNanos;
+
   private boolean isStepScheduled;
   private boolean isChecking;
   private boolean isClosed;
   private long quietNanos;
   private long uncheckedNanos;
   private long idleNanos;
+  private long stepDueNanos;
+  private long resumedNanos;
 
   SilenceDetector(
       KnownStore store,
@@ -62,6 +70,8 @@ final class SilenceDetector {
     this.loop = loop;
     this.clock = context.clock();
     this.listener = listener;
+    this.pauseNanos = Math.max(PAUSE_NANOS_MIN, failureNanos * 3 / 4);
+    this.resumedNanos = clock.monotonicNanos();
     // Several checks fit into the shortest timeout that counts against the circuit breaker.
     this.stepNanos = Math.max(STEP_NANOS_MIN, Math.min(STEP_NANOS_MAX, failureNanos / 8));
     this.checkTimeout = Duration.ofNanos(Math.max(CHECK_TIMEOUT_NANOS_MIN, 2 * failureNanos));
@@ -72,10 +82,24 @@ final class SilenceDetector {
     return Duration.ofNanos(quietNanos);
   }
 
+  /// Whether this process has not run for a while, and went on after this time.
+  boolean wasPausedSince(long nanos) {
+    notePause();
+    return resumedNanos - nanos > 0;
+  }
+
+  private void notePause() {
+    long now = clock.monotonicNanos();
+    if (isStepScheduled && now - stepDueNanos >= pauseNanos) {
+      resumedNanos = now;
+    }
+  }
+
   /// Called when requests begin to wait.
   void watch() {
     if (!isStepScheduled && !isClosed) {
       isStepScheduled = true;
+      stepDueNanos = clock.monotonicNanos() + stepNanos;
       loop.schedule(Duration.ofNanos(stepNanos), this::step);
     }
   }
@@ -91,6 +115,7 @@ final class SilenceDetector {
   }
 
   private void step() {
+    notePause();
     isStepScheduled = false;
     idleNanos = listener.hasPendingRequests() ? 0 : idleNanos + stepNanos;
     if (isClosed || (idleNanos > 0 && (!store.isSilent() || idleNanos > IDLE_NANOS_MAX))) {

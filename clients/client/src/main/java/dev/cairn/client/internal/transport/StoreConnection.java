@@ -1,5 +1,6 @@
 package dev.cairn.client.internal.transport;
 
+import com.google.common.base.Throwables;
 import dev.cairn.base.env.Loop;
 import dev.cairn.net.channel.StatusText;
 import io.grpc.Status;
@@ -261,11 +262,20 @@ final class StoreConnection implements BatchStream.Listener, SilenceDetector.Lis
     }
   }
 
+  @Override
+  public void onLateResponse() {
+    onHeard();
+  }
+
+  private void onHeard() {
+    lastResponseNanos = now();
+    detector.reset();
+  }
+
   /// Returns false if the request already has a result.
   private boolean onSuccess(PendingRequest<?, ?> request) {
-    lastResponseNanos = now();
     store.clearFailure();
-    detector.reset();
+    onHeard();
     if (pending.remove(request.id) == null) {
       return false;
     }
@@ -287,11 +297,14 @@ final class StoreConnection implements BatchStream.Listener, SilenceDetector.Lis
     if (requests.isEmpty()) {
       return;
     }
-    var reason = StatusText.of(status);
+    boolean isOwn = isOwnFailure(status);
+    var reason = (isOwn ? "this client has failed: " : "") + StatusText.of(status);
     store.recordFailure(reason);
     if (wasUsed || !isRejection(status, requests.get(0).envelope == null)) {
-      // An open breaker would outlast a planned restart.
-      fail(requests, reason, !store.hasShutDown());
+      // A store that is short of memory has responded. An open breaker would outlast a planned
+      // restart.
+      boolean isBusy = status.getCode() == Status.Code.RESOURCE_EXHAUSTED;
+      fail(requests, reason, !isOwn && !isBusy && !store.hasShutDown());
       return;
     }
     for (var request : requests) {
@@ -299,6 +312,12 @@ final class StoreConnection implements BatchStream.Listener, SilenceDetector.Lis
       store.breaker().release(request.permit);
       request.reject(store.describe() + " rejected the request", status);
     }
+  }
+
+  /// Whether this process has ended the RPC, as when it has no memory for a response.
+  private static boolean isOwnFailure(Status status) {
+    return Throwables.getCausalChain(status.asException()).stream()
+        .anyMatch(Error.class::isInstance);
   }
 
   /// Whether the store ended the RPC before executing anything, for a reason that stays.
@@ -426,14 +445,15 @@ final class StoreConnection implements BatchStream.Listener, SilenceDetector.Lis
         .ifPresent(delay -> scheduleExpiry(now + delay));
   }
 
-  /// A timeout is no failure of the store if the caller had little time left, if PD is the cause,
-  /// or if the store responds to other requests or to health checks.
+  /// A timeout is no failure of the store if the caller had little time left, if PD or a pause of
+  /// this process is the cause, or if the store responds to other requests or to health checks.
   private void onTimeout(PendingRequest<?, ?> request, long now) {
     boolean hasAddress = store.address() != null;
     boolean isStoreFailure =
         hasAddress
             && request.timeoutNanos >= context.failureTimeoutMin().toNanos()
-            && now - lastResponseNanos >= request.timeoutNanos / 2;
+            && now - lastResponseNanos >= request.timeoutNanos / 2
+            && !detector.wasPausedSince(now - request.timeoutNanos / 2);
     var reason = hasAddress ? "a request timed out" : "PD did not return its address in time";
     store.recordFailure(reason);
     fail(List.of(request), reason, isStoreFailure);

@@ -2,11 +2,14 @@ package dev.cairn.client.saga.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import dev.cairn.client.KeyValue;
 import dev.cairn.client.KvReader;
 import dev.cairn.client.KvTransaction;
 import dev.cairn.client.Range;
 import dev.cairn.client.Transactions;
+import dev.cairn.client.routing.BatchGetParts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -97,17 +100,19 @@ public final class KeySpace<T> {
     // The prefix ends with '/', and '0' is the next character.
     var end = prefix.substring(0, prefix.length() - 1) + '0';
     while (true) {
-      var page = txn.snapshot().scan(rest).limit(DELETE_BATCH_KEYS).toList();
-      if (page.isEmpty()) {
+      var names = new ArrayList<String>();
+      String last = null;
+      for (var pair : txn.snapshot().scan(rest).limit(DELETE_BATCH_KEYS)) {
+        last = pair.keyString();
+        if (matches(nameOf(pair), pair.value(), filter, false)) {
+          names.add(nameOf(pair));
+        }
+      }
+      if (last == null) {
         return deleted;
       }
-      var names =
-          page.stream()
-              .filter(pair -> matches(nameOf(pair), pair.value(), filter, false))
-              .map(this::nameOf)
-              .toList();
       deleted += txn.transact(transaction -> deleteIf(transaction, names, filter, onDelete));
-      rest = Range.of(page.get(page.size() - 1).keyString() + '\0', end);
+      rest = Range.of(last + '\0', end);
     }
   }
 
@@ -117,7 +122,8 @@ public final class KeySpace<T> {
       Predicate<T> filter,
       BiConsumer<KvTransaction, T> onDelete) {
     int deleted = 0;
-    for (var pair : transaction.batchGet(names.stream().map(this::key).toList())) {
+    var parts = BatchGetParts.of(Lists.transform(names, this::key), transaction::batchGet);
+    for (var pair : Iterables.concat(Iterables.transform(parts, BatchGetParts.Part::found))) {
       if (matches(nameOf(pair), pair.value(), filter, false)) {
         transaction.delete(pair.key());
         onDelete.accept(transaction, decoder.apply(nameOf(pair), pair.value()));

@@ -3,6 +3,7 @@ package dev.cairn.client.saga.internal;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.KvTransaction;
 import dev.cairn.client.Transactions;
+import dev.cairn.client.internal.LeaseExpiry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -55,10 +56,10 @@ public final class TxnRunStore implements RunStore {
   private boolean isAbandoned(KvTransaction transaction, RunRecord run, long timestamp) {
     return !run.progress().phase().isFinished()
         && run.token() < timestamp
-        && leases
-            .get(transaction, run.id())
-            .orElse(RunLease.RELEASED)
-            .isExpired(Timestamps.physicalMillis(timestamp));
+        && LeaseExpiry.hasPassed(
+            txn.context(),
+            leases.get(transaction, run.id()).orElse(RunLease.RELEASED).expiresMillis(),
+            timestamp);
   }
 
   private RunRecord claim(KvTransaction transaction, RunRecord run, Duration lease) {

@@ -103,6 +103,12 @@ public final class SegmentRaftLog implements RaftLog {
   private static void createDurably(Disk disk, Path directory) {
     try {
       disk.createDirectories(directory);
+      // The directory may be outside the data directory, and also hold another's files.
+      for (var name : disk.list(directory)) {
+        if (isLogFile(name)) {
+          disk.makePrivate(directory.resolve(name));
+        }
+      }
       Path parent = directory.toAbsolutePath().getParent();
       if (parent != null) {
         disk.syncDirectory(parent);

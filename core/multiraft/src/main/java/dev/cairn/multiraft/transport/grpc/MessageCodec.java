@@ -94,6 +94,7 @@ final class MessageCodec {
                       .setIndex(hibernate.index()))
               .build();
       case GroupMessage.EntryFiles files -> proto.setMessage(encodeFiles(files)).build();
+      case GroupMessage.DestroyRange request -> withRequest(proto, request).build();
       case GroupMessage.Merged merged ->
           proto.setMergeTarget(Region.newBuilder().setId(merged.target())).build();
     };
@@ -106,6 +107,35 @@ final class MessageCodec {
         .setIndex(files.index())
         .setContext(UnsafeByteOperations.unsafeWrap(files.entry()))
         .build();
+  }
+
+  /// The same type as [#encodeFiles], without a context.
+  private static RaftMessage.Builder withRequest(
+      RaftMessage.Builder proto, GroupMessage.DestroyRange request) {
+    return proto
+        .setStartKey(UnsafeByteOperations.unsafeWrap(request.range().start().bytes()))
+        .setEndKey(UnsafeByteOperations.unsafeWrap(request.range().end().bytes()))
+        .setMessage(
+            kvproto.eraftpb.Message.newBuilder()
+                .setMsgType(MessageType.MsgPropose)
+                .setTerm(request.term())
+                .setIndex(request.index()));
+  }
+
+  private static @Nullable GroupMessage decodeProposal(RaftMessage proto, MessageEpoch epoch) {
+    long group = proto.getRegionId();
+    var from = peer(proto.getFromPeer());
+    var to = peer(proto.getToPeer());
+    var raft = proto.getMessage();
+    if (!raft.getContext().isEmpty()) {
+      byte[] entry = raft.getContext().toByteArray();
+      return new GroupMessage.EntryFiles(group, from, to, epoch, raft.getIndex(), entry);
+    }
+    var range = proto.getEndKey().isEmpty() ? null : keys(proto);
+    return range == null
+        ? null
+        : new GroupMessage.DestroyRange(
+            group, from, to, epoch, raft.getTerm(), raft.getIndex(), range);
   }
 
   /// Decodes a message and attaches `received`. Returns null if it is malformed or of a type
@@ -142,9 +172,8 @@ final class MessageCodec {
       return new GroupMessage.Merged(group, from, to, messageEpoch, proto.getMergeTarget().getId());
     }
     var raft = proto.getMessage();
-    if (raft.getMsgType() == MessageType.MsgPropose && !raft.getContext().isEmpty()) {
-      byte[] entry = raft.getContext().toByteArray();
-      return new GroupMessage.EntryFiles(group, from, to, messageEpoch, raft.getIndex(), entry);
+    if (raft.getMsgType() == MessageType.MsgPropose) {
+      return decodeProposal(proto, messageEpoch);
     }
     if (raft.getMsgType() == MessageType.MsgReadIndexResp && raft.getReject()) {
       byte[] reason = proto.getExtraCtx().toByteArray();

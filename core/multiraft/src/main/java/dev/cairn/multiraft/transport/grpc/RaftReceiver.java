@@ -147,7 +147,9 @@ public final class RaftReceiver implements AutoCloseable {
   private final class ChunkObserver implements StreamObserver<SnapshotChunk> {
     private final ServerCallStreamObserver<Done> call;
     private final SnapshotReceiver receiver;
-    private boolean rejected;
+
+    /// Confined to the loop.
+    private boolean hasFailed;
 
     ChunkObserver(ServerCallStreamObserver<Done> call, SnapshotReceiver receiver) {
       this.call = call;
@@ -158,10 +160,9 @@ public final class RaftReceiver implements AutoCloseable {
     public void onNext(SnapshotChunk chunk) {
       var mismatch = chunk.hasMessage() ? checkHeader(chunk) : null;
       if (mismatch != null) {
-        rejected = true;
         loop.execute(() -> {
           receiver.abort();
-          call.onError(mismatch.asRuntimeException());
+          fail(mismatch);
         });
         return;
       }
@@ -170,9 +171,14 @@ public final class RaftReceiver implements AutoCloseable {
         if (error == null) {
           requestNextChunk(chunk.getData().size());
         } else {
-          call.onError(Status.DATA_LOSS.withDescription(error).asRuntimeException());
+          fail(Status.DATA_LOSS.withDescription(error));
         }
       });
+    }
+
+    private void fail(Status status) {
+      hasFailed = true;
+      call.onError(status.asRuntimeException());
     }
 
     private @Nullable Status checkHeader(SnapshotChunk first) {
@@ -210,16 +216,16 @@ public final class RaftReceiver implements AutoCloseable {
 
     @Override
     public void onCompleted() {
-      if (rejected) {
-        return;
-      }
       loop.execute(() -> {
+        if (hasFailed) {
+          return;
+        }
         var error = receiver.complete();
         if (error == null) {
           call.onNext(Done.getDefaultInstance());
           call.onCompleted();
         } else {
-          call.onError(Status.DATA_LOSS.withDescription(error).asRuntimeException());
+          fail(Status.DATA_LOSS.withDescription(error));
         }
       });
     }

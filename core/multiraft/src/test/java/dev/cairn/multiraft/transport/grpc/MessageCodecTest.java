@@ -180,6 +180,14 @@ final class MessageCodecTest {
   }
 
   @Test
+  void aRequestToDestroyARangeRoundTrips() throws InvalidProtocolBufferException {
+    var range = new KeyRange(Key.of("a"), Key.of("b"));
+    var message =
+        new GroupMessage.DestroyRange(2, peer(), peer(), randomEpoch(), number(), number(), range);
+    assertThat(roundTrip(message)).isEqualTo(message);
+  }
+
+  @Test
   void aMergedMessageRoundTrips() throws InvalidProtocolBufferException {
     var message = new GroupMessage.Merged(number(), peer(), peer(), randomEpoch(), number());
     assertThat(roundTrip(message)).isEqualTo(message);

@@ -1,7 +1,9 @@
 package dev.cairn.multiraft.transport.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.multiraft.transport.AddressBook.StoreAddress;
@@ -20,7 +22,10 @@ import dev.cairn.raft.Message;
 import dev.cairn.raft.log.SnapshotMeta;
 import dev.cairn.raft.membership.Configuration;
 import dev.cairn.raft.quorum.PeerSet;
+import io.grpc.CallOptions;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -56,6 +61,8 @@ final class RecipientTest {
       new ChannelPool(eventLoops, env.loops(), ChannelPool.Config.DEFAULT);
   private final Deque<Runnable> closeActions = new ArrayDeque<>();
 
+  private final BlockingQueue<Throwable> fatalErrors = new LinkedBlockingQueue<>();
+
   @TempDir private Path dir;
 
   @AfterEach
@@ -85,7 +92,7 @@ final class RecipientTest {
             new SnapshotLimits(new ByteRateLimiter(0), 1),
             env,
             dir.resolve(cluster + "-" + store),
-            Throwable::printStackTrace);
+            fatalErrors::add);
     closeActions.push(receiver::close);
     var service =
         new TikvGrpc.TikvImplBase() {
@@ -146,6 +153,20 @@ final class RecipientTest {
     assertThat(sendSnapshot(serve(8, 2, wrong))).isEqualTo(SnapshotResult.FAILED);
     assertThat(wrong.messages).isEmpty();
     assertThat(sendSnapshot(serve(CLUSTER, 2, new Inbox()))).isEqualTo(SnapshotResult.DELIVERED);
+  }
+
+  @Test
+  void aDamagedLastChunkEndsOnlyItsStream() throws IOException {
+    var address = serve(CLUSTER, 2, new Inbox());
+    var channel = NettyChannelBuilder.forTarget(address).usePlaintext().build();
+    closeActions.push(channel::shutdownNow);
+    var call = channel.newCall(TikvGrpc.getSnapshotMethod(), CallOptions.DEFAULT);
+    var damaged =
+        SnapshotChunk.newBuilder().setData(ByteString.copyFromUtf8("no checksum")).build();
+    assertThatThrownBy(() -> ClientCalls.blockingUnaryCall(call, damaged))
+        .hasMessageContaining("checksum mismatch");
+    assertThat(sendSnapshot(address)).isEqualTo(SnapshotResult.DELIVERED);
+    assertThat(fatalErrors).isEmpty();
   }
 
   private SnapshotResult sendSnapshot(String address) throws IOException {

@@ -4,7 +4,7 @@ import { h, patch } from "../dom.js";
 import { clock } from "../format.js";
 import { themeEvents } from "../theme.js";
 import { key, muted } from "../widgets.js";
-import { hottestRanges } from "./heat-grid.js";
+import { cellRows, hottestRanges } from "./heat-grid.js";
 import { heatColor, heatGradient } from "./heat-scale.js";
 import { position, timeTicks } from "./time-axis.js";
 
@@ -171,7 +171,10 @@ export class Heatmap {
     }[event.key];
     if (!move || !this.#cursor || event.altKey || event.metaKey) return;
     event.preventDefault();
-    this.#moveTo(this.#cursor.column + move[0], this.#cursor.row + move[1]);
+    const { column, row } = this.#cursor;
+    const { first, last } = cellRows(this.#grid, column, row);
+    const from = move[1] === 0 ? row : move[1] < 0 ? first : last;
+    this.#moveTo(column + move[0], from + move[1]);
   }
 
   #moveTo(wantedColumn, wantedRow) {
@@ -182,12 +185,13 @@ export class Heatmap {
     const [left, right] = [times[column], times[column + 1]].map((time) =>
       position(this.#window(), time),
     );
+    const { first, last } = cellRows(this.#grid, column, row);
     this.#box.hidden = false;
     Object.assign(this.#box.style, {
       left: percent(left),
       width: percent(right - left),
-      top: percent(row / rows),
-      height: percent(1 / rows),
+      top: percent(first / rows),
+      height: percent((last - first + 1) / rows),
     });
     const value = columns[column] ? this.#format(columns[column][row]) : "No report";
     const when = muted(` at ${clock(times[column])}–${clock(times[column + 1])}, from `);
@@ -195,9 +199,10 @@ export class Heatmap {
       this.#readout,
       h("b", {}, value),
       when,
-      key(keys[row], "start"),
+      key(keys[first], "start"),
       muted(" to "),
-      key(keys[row + 1], "end"),
+      key(keys[last + 1], "end"),
+      first < last && muted(", which was one Region then"),
     );
   }
 }

@@ -3,13 +3,16 @@
 import { h } from "../dom.js";
 import { bytes, capitalize, dateTime, duration } from "../format.js";
 import { link } from "../route.js";
-import { badge, card, empty, facts, muted, notice, storeLink, text } from "../widgets.js";
+import { badge, card, empty, facts, iconLine, muted, notice, storeLink, text } from "../widgets.js";
 
 const TONES = { ok: "ok", pending: "info", overdue: "warning", failing: "critical" };
 const EARLIER_RELEASE = "Unknown: the PD leader runs an earlier release";
 
 const stateBadge = ({ state }) =>
   badge(TONES[state] ?? "neutral", state === "ok" ? "OK" : capitalize(state));
+
+const span = ({ from, to }) => `${dateTime(from)} to ${dateTime(to)}`;
+const gapLine = (gap) => iconLine("warning", span(gap));
 
 const age = (backup) => (backup ? `${duration(backup.ageMillis)} old` : "None");
 
@@ -45,7 +48,8 @@ export function scheduleCard(schedule) {
         lastBackup && muted(` · ${dateTime(lastBackup.time)} · ${bytes(lastBackup.bytes)}`),
       ],
     ],
-    ["Recoverable", recoverable && `${dateTime(recoverable.from)} to ${dateTime(recoverable.to)}`],
+    ["Recoverable window", recoverable && span(recoverable)],
+    ["Gaps in raw data", recoverable?.rawGaps?.length > 0 && recoverable.rawGaps.map(gapLine)],
     ["Running", running && [text(capitalize(running.phase)), " on ", storeLink(running.store)]],
     ["Next run", nextRun && dateTime(nextRun)],
     ["Interval", text(schedule.interval)],

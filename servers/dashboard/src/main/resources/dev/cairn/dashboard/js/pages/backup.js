@@ -58,7 +58,7 @@ function taskCard(task) {
       [h("b", {}, duration(task.lagMillis)), " ", task.lagging && badge("warning", "Lagging")],
     ],
     ["Checkpoint", dateTime(task.checkpointTime)],
-    ["Recoverable window", window ? recoverableWindow(window) : "None yet"],
+    ["Changes saved", window ? loggedTime(window) : "None yet"],
     ["Started", dateTime(task.startTime)],
     ["Storage", h("bdi", { class: "mono" }, task.storage)],
   ]);
@@ -92,7 +92,7 @@ function taskCard(task) {
   );
 }
 
-function recoverableWindow({ from, to, note }) {
+function loggedTime({ from, to, note }) {
   return [
     `${dateTime(from)} to ${dateTime(to)} (${duration(to - from)})`,
     note && h("p", { class: "muted" }, text(note)),

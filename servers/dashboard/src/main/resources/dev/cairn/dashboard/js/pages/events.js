@@ -56,7 +56,7 @@ export function eventsPage(signal) {
 function recoveriesCard({ recoveries, recoveriesOmitted }) {
   if (recoveries.length === 0) {
     const hint =
-      "When a store fails or is evicted, each Region it led appears here with the time until it had a new leader.";
+      "When a store fails or is evicted, each Region that loses its leader appears here with the time until it had a new leader.";
     return card("Recoveries", null, empty("No recoveries in this range", hint));
   }
   const tally = [...Map.groupBy(recoveries, ({ state }) => state)].map(

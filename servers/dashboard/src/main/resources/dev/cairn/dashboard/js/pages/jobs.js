@@ -4,11 +4,17 @@ import { h, patch } from "../dom.js";
 import { capitalize, dateTime, duration } from "../format.js";
 import { link } from "../route.js";
 import { tableCard } from "../table.js";
-import { badge, text } from "../widgets.js";
+import { badge, iconLine, text } from "../widgets.js";
 
 /** @typedef {import("../table.js").Column<any>} Column */
 
-const TONES = { running: "info", succeeded: "ok", failing: "critical", failed: "critical" };
+const TONES = {
+  running: "info",
+  succeeded: "ok",
+  cancelled: "neutral",
+  failing: "critical",
+  failed: "critical",
+};
 
 /** @type {Column[]} */
 const SHARED = [
@@ -34,11 +40,26 @@ const RUNS = [
   {
     title: "Phase",
     kind: "tight",
-    cell: ({ state, phase, percent }) => state !== "succeeded" && phase && `${phase}, ${percent}%`,
+    cell: ({ state, phase, percent }) =>
+      state !== "succeeded" && phase && (percent > 0 ? `${phase}, ${percent}%` : phase),
   },
   { title: "Started", kind: "tight", cell: ({ startTime }) => dateTime(startTime) },
   { title: "Duration", kind: "number", cell: ({ elapsedMillis }) => duration(elapsedMillis) },
 ];
+
+const failureRow = ({ state, failure }) =>
+  failure &&
+  h(
+    "tr",
+    { class: "remedy" },
+    h(
+      "td",
+      { colspan: RUNS.length },
+      iconLine(state === "failed" ? "critical" : "info", text(capitalize(failure))),
+    ),
+  );
+
+const RUN_ROWS = { attributes: ({ state }) => ({ "data-state": state }), after: failureRow };
 
 /** @type {() => import("../main.js").Page} */
 export function jobsPage() {
@@ -51,7 +72,7 @@ export function jobsPage() {
       patch(
         body,
         tableCard("Continuous jobs", "Log backup, standbys and feeds", CONTINUOUS, continuous),
-        tableCard("Backups and restores", "The last 100", RUNS, runs),
+        tableCard("Backups and restores", "Newest first", RUNS, runs, RUN_ROWS),
       );
     },
   };

@@ -72,13 +72,15 @@ function regionsLink(start) {
 
 /** @param {ReturnType<typeof hottestRanges>} ranges */
 function hottestCard(ranges, title, format) {
-  const open = ({ start }) =>
-    start.hex === null ? muted("Redacted") : h("a", { href: regionsLink(start) }, "View Regions");
+  const open = ({ start, hasSplit }) => [
+    start.hex === null ? muted("Redacted") : h("a", { href: regionsLink(start) }, "View Regions"),
+    hasSplit && muted(" · load before a split"),
+  ];
   const rows = table({
     label: "Hottest ranges",
     id: "hottest-ranges",
     items: ranges,
-    attributes: ({ start, row }) => ({ "data-key": start.hex ?? row }),
+    attributes: ({ start, end, row }) => ({ "data-key": `${start.hex ?? row} ${end.hex}` }),
     columns: [
       { title: "Start key", cell: ({ start }) => key(start, "start") },
       { title: "End key", cell: ({ end }) => key(end, "end") },

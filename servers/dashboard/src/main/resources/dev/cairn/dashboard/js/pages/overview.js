@@ -6,7 +6,7 @@ import { READ_LATENCY, THROUGHPUT, TRAFFIC, WRITE_LATENCY } from "../charts/spec
 import { timeWindow } from "../charts/time-axis.js";
 import { rangeChoice } from "../controls.js";
 import { h, patch } from "../dom.js";
-import { UNKNOWN, bytes, count, moment } from "../format.js";
+import { UNKNOWN, bytes, count, moment, plural } from "../format.js";
 import { link } from "../route.js";
 import { VERDICTS } from "../verdict.js";
 import { card, icon, iconLine, meter, muted, text, tile } from "../widgets.js";
@@ -49,8 +49,13 @@ export function overviewPage(signal) {
   };
 }
 
-function verdictCard({ verdict, reasons, meta }, stale) {
-  const { tone, headline } = VERDICTS[stale ? "unknown" : verdict];
+function verdictCard({ verdict, reasons, writeFences, meta }, stale) {
+  const shown = stale ? "unknown" : verdict;
+  const { tone } = VERDICTS[shown];
+  const headline =
+    shown === "fenced" && writeFences.every(({ keyspace }) => keyspace !== null)
+      ? `The cluster refuses writes to ${plural(writeFences.length, "keyspace")}`
+      : VERDICTS[shown].headline;
   const note = stale
     ? `The last verdict, at ${moment(meta.time)}, was “${verdict}”.`
     : verdict === "healthy" &&
@@ -69,7 +74,7 @@ function reasonItem({ severity, text: reason, page, filter }) {
     "li",
     {},
     iconLine(
-      severity,
+      severity === "write fence" ? "warning" : severity,
       h("span", { class: "unseen" }, `${severity}: `),
       text(reason),
       details && muted(" · "),
@@ -78,7 +83,7 @@ function reasonItem({ severity, text: reason, page, filter }) {
   );
 }
 
-function tiles({ stores, pds, regions, capacity }) {
+function tiles({ stores, pds, regions, leaderlessOnAStore, capacity }) {
   const nodes = (label, { healthy, total }) => ({
     label,
     value: `${count(healthy)} of ${count(total)}`,
@@ -94,6 +99,22 @@ function tiles({ stores, pds, regions, capacity }) {
     href: link("regions", { filter }),
   });
   const pending = `${count(regions.pendingPeer)} with a pending peer`;
+  const leaderless =
+    regions.leaderless === 0 && leaderlessOnAStore > 0
+      ? {
+          label: "Leaderless",
+          value: count(leaderlessOnAStore),
+          note: "As a store reports; not confirmed by PD",
+          tone: "warning",
+          href: link("topology"),
+        }
+      : problem(
+          "Leaderless",
+          regions.leaderless,
+          "Regions without a leader",
+          "leaderless",
+          "critical",
+        );
   return [
     nodes("Stores", stores),
     nodes("PD members", pds),
@@ -105,7 +126,7 @@ function tiles({ stores, pds, regions, capacity }) {
       "under-replicated",
       "warning",
     ),
-    problem("Leaderless", regions.leaderless, "Regions without a leader", "leaderless", "critical"),
+    leaderless,
     capacityTile(capacity),
   ].map(tile);
 }

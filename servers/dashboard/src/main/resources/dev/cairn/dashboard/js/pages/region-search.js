@@ -9,7 +9,8 @@ import { setParams } from "../route.js";
 
 /** @type {[string, string][]} */
 const KINDS = [
-  ["key", "Key"],
+  ["key", "Transactional key"],
+  ["raw", "Raw key"],
   ["hex", "Key in hex"],
   ["id", "Region id"],
 ];
@@ -23,6 +24,7 @@ const FILTERS = [
 ];
 const PLACEHOLDERS = {
   key: "user:42, with \\xHH for other bytes",
+  raw: "user:42, with \\xHH for other bytes",
   hex: "757365723a3432",
   id: "42",
 };
@@ -32,7 +34,7 @@ const PLACEHOLDERS = {
  *   element: HTMLElement,
  *   show: (params: Params) => void,
  *   query: (params: Params) => Params,
- *   setRedacted: (redacted: boolean) => void,
+ *   setCluster: (meta: {redacted: boolean, apiV2?: boolean}) => void,
  * }} `query` gives the parameters for the API, or throws InvalidRequest
  */
 export function regionSearch() {
@@ -42,6 +44,13 @@ export function regionSearch() {
     "aria-label": "Key or id",
     autocomplete: "off",
     spellcheck: false,
+  });
+  const keyspace = h("input", {
+    id: "region-keyspace",
+    "aria-label": "Keyspace",
+    placeholder: "Keyspace",
+    spellcheck: false,
+    hidden: "",
   });
   const by = choice({
     id: "region-by",
@@ -62,6 +71,7 @@ export function regionSearch() {
     "form",
     { class: "controls search", role: "search" },
     by.element,
+    keyspace,
     input,
     button,
     filter.element,
@@ -76,6 +86,7 @@ export function regionSearch() {
     setParams({
       by: by.select.value,
       q: input.value,
+      keyspace: keyspace.value.trim(),
       filter: filter.select.value,
       from: null,
       open: null,
@@ -92,18 +103,21 @@ export function regionSearch() {
     show(params) {
       filter.show(params);
       // Opening a Region or turning the page keeps text that has not been submitted.
-      const search = `${by.read(params)} ${params.q ?? ""}`;
+      const search = `${by.read(params)} ${params.keyspace ?? ""} ${params.q ?? ""}`;
       if (search === shownSearch) return;
       shownSearch = search;
       by.show(params);
       input.value = params.q ?? "";
+      keyspace.value = params.keyspace ?? "";
       showPlaceholder();
     },
     query: (params) => ({
       ...searchParams(by.read(params), params.q ?? ""),
+      keyspace: params.keyspace,
       filter: filter.read(params),
     }),
-    setRedacted(redacted) {
+    setCluster({ redacted, apiV2 }) {
+      keyspace.hidden = !apiV2 || redacted;
       for (const option of by.select.options) option.disabled = redacted && option.value !== "id";
       if (redacted) by.select.value = "id";
       showPlaceholder();
@@ -112,7 +126,7 @@ export function regionSearch() {
 }
 
 function searchParams(by, typed) {
-  const q = by === "key" ? typed : typed.trim();
+  const q = by === "key" || by === "raw" ? typed : typed.trim();
   if (q === "") return {};
   if (by === "id" && !/^\d+$/.test(q))
     throw new InvalidRequest("A Region id is a decimal number, such as 42.");

@@ -23,12 +23,19 @@ export function regionsPage() {
   const search = regionSearch();
   const body = h("div");
   let shownFrom;
+  let shownSearch;
   return {
     summary: "Key ranges and their replicas. Open a Region to see how far each peer lags.",
     form: search.element,
     body,
-    showParams: search.show,
-    showOverview: ({ meta }) => search.setRedacted(meta.redacted),
+    showParams(params) {
+      search.show(params);
+      const wanted = JSON.stringify([params.by, params.keyspace, params.q, params.filter]);
+      // The previous result must not pass for that of this search.
+      if (wanted !== shownSearch) patch(body, empty("Searching…", "PD has not answered yet."));
+      shownSearch = wanted;
+    },
+    showOverview: ({ meta }) => search.setCluster(meta),
     async load(params) {
       try {
         const list = await get("regions", {

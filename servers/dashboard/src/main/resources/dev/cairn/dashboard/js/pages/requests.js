@@ -5,7 +5,7 @@ import { rangeChoice } from "../controls.js";
 import { h, patch } from "../dom.js";
 import { count, latency, moment, rate } from "../format.js";
 import { tableCard } from "../table.js";
-import { iconLine, key, regionLink, storeLink, text } from "../widgets.js";
+import { clientKey, iconLine, regionLink, storeLink, text } from "../widgets.js";
 
 /** @typedef {import("../table.js").Column<any>} Column */
 
@@ -44,7 +44,7 @@ const FAILURES = [
 
 /** @type {Column[]} */
 const CONTENDED = [
-  { title: "Key", kind: "wide", cell: (row) => key(row.key, "start") },
+  { title: "Key", kind: "wide", cell: clientKey },
   SHARED.region,
   { title: "Last", kind: "tight", cell: ({ time }) => moment(time) },
   SHARED.count,
@@ -54,7 +54,7 @@ const CONTENDED = [
 const SLOW = [
   { title: "Time", kind: "tight", cell: ({ time }) => moment(time) },
   SHARED.type,
-  { title: "Client", cell: ({ client }) => text(client) },
+  { title: "Client", kind: "client", cell: ({ client }) => text(client) },
   SHARED.store,
   SHARED.region,
   { title: "Duration", kind: "number", cell: ({ millis }) => latency(millis) },

@@ -30,6 +30,9 @@ import kvproto.tikvpb.TikvGrpc.TikvBlockingStub;
 final class GrpcLockResolverClient implements LockResolverClient {
   private static final long TIMEOUT_SECONDS = 5;
 
+  /// One request may resolve millions of locks. A repetition would only run beside it.
+  private static final long RESOLVE_TIMEOUT_SECONDS = 120;
+
   private final ChannelPool channels;
   private final PlacementDriver driver;
 
@@ -90,8 +93,13 @@ final class GrpcLockResolverClient implements LockResolverClient {
   @Override
   public ResolveLockResponse resolveLock(RegionLocation location, ResolveLockRequest request)
       throws IOException {
-    var sent = request.toBuilder().setContext(context(location, version(location))).build();
-    var response = call(location, stub -> stub.kvResolveLock(sent));
+    var sent = request.toBuilder().mergeContext(context(location, version(location))).build();
+    var response =
+        call(
+            location,
+            stub ->
+                stub.withDeadlineAfter(RESOLVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                    .kvResolveLock(sent));
     check(location, response.hasRegionError(), response.getRegionError());
     return response;
   }

@@ -12,6 +12,7 @@ import kvproto.keyspacepb.GetAllKeyspacesRequest;
 import kvproto.keyspacepb.GetAllKeyspacesResponse;
 import kvproto.keyspacepb.KeyspaceGrpc;
 import kvproto.keyspacepb.KeyspaceMeta;
+import kvproto.keyspacepb.KeyspaceState;
 import kvproto.keyspacepb.LoadKeyspaceByIDRequest;
 import kvproto.keyspacepb.LoadKeyspaceRequest;
 import kvproto.keyspacepb.LoadKeyspaceResponse;
@@ -100,6 +101,8 @@ public final class KeyspaceService extends KeyspaceGrpc.KeyspaceImplBase {
           long limit = request.getLimit() == 0 ? Long.MAX_VALUE : request.getLimit();
           var response = GetAllKeyspacesResponse.newBuilder().setHeader(dispatcher.okHeader());
           keyspaces.listFrom(request.getStartId()).stream()
+              .filter(keyspace ->
+                  !request.getCairnOmitEnabled() || keyspace.getState() != KeyspaceState.ENABLED)
               .limit(limit)
               .forEach(response::addKeyspaces);
           return response.build();

@@ -13,6 +13,8 @@ import dev.cairn.pd.service.keyspace.KeyspaceRanges;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /// Splits Regions at keyspace boundaries, as upstream PD does, because clients scan until a Region
 /// ends where their keyspace does. The split happens when a keyspace is first loaded; a Region
@@ -26,6 +28,7 @@ record KeyspaceSplitter(
   private static final Duration TIMEOUT = Duration.ofMillis(1_500);
 
   private static final int RETRIES = 4;
+  private static final Logger log = LoggerFactory.getLogger(KeyspaceSplitter.class);
 
   /// Whether the label rule exists, or the cluster is not bootstrapped and has no Region to split.
   boolean isSplit(int keyspace) {
@@ -39,12 +42,22 @@ record KeyspaceSplitter(
     var ranges = KeyspaceRanges.of(keyspace);
     var label =
         new LabelRule.Label("id", Integer.toString(keyspace), clock.wallMillis(), Duration.ZERO);
-    driver.withCoordinator(scheduling -> {
-      scheduling
-          .labels()
-          .patch(List.of(), List.of(new LabelRule(ruleId(keyspace), 0, List.of(label), ranges)));
-      return true;
-    });
+    try {
+      driver.withCoordinator(scheduling -> {
+        scheduling
+            .labels()
+            .patch(List.of(), List.of(new LabelRule(ruleId(keyspace), 0, List.of(label), ranges)));
+        return true;
+      });
+    } catch (IllegalArgumentException refused) {
+      log.atWarn()
+          .addKeyValue("keyspace", keyspace)
+          .addKeyValue("reason", refused.getMessage())
+          .log(
+              "cannot add the label rule of a keyspace; it gets no Regions of its own until a later lookup succeeds");
+      done.run();
+      return;
+    }
     var keys = ranges.stream().flatMap(range -> List.of(range.start(), range.end()).stream());
     long deadline = clock.monotonicNanos() + TIMEOUT.toNanos();
     RegionJobRunner.start(

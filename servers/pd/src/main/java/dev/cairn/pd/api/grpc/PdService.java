@@ -307,7 +307,8 @@ public final class PdService extends PDGrpc.PDImplBase {
 
   @Override
   public void scanRegions(ScanRegionsRequest request, StreamObserver<ScanRegionsResponse> out) {
-    dispatcher.respondOnSlowQueryPool(request.getHeader(), out, () -> regions.scan(request));
+    dispatcher.respondOnSlowQueryPool(
+        request.getHeader(), out, call -> regions.scan(request, call));
   }
 
   @Override
@@ -325,7 +326,8 @@ public final class PdService extends PDGrpc.PDImplBase {
   @Override
   public void batchScanRegions(
       BatchScanRegionsRequest request, StreamObserver<BatchScanRegionsResponse> out) {
-    dispatcher.respondOnSlowQueryPool(request.getHeader(), out, () -> regions.batchScan(request));
+    dispatcher.respondOnSlowQueryPool(
+        request.getHeader(), out, call -> regions.batchScan(request, call));
   }
 
   @Override

@@ -7,7 +7,6 @@ import com.linecorp.armeria.server.ServiceConfig;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.access.PermissionTable;
-import dev.cairn.net.access.PlaintextWarning;
 import dev.cairn.net.channel.FlowWindows;
 import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.limit.ConnectionLimit;
@@ -81,7 +80,6 @@ final class ReconfigurableServer implements AutoCloseable {
           ErrorCode.CONFIG_INVALID,
           config.flag() + ": cannot resolve host '" + config.listen().host() + "'");
     }
-    PlaintextWarning.logIfExposed(config.flag(), address, config.tls().tls());
     var eventLoops =
         new FastShutdownEventLoopGroup(config.threadPrefix() + "-io", config.threadCount());
     var acceptor = new FastShutdownEventLoopGroup(config.threadPrefix() + "-accept", 1);

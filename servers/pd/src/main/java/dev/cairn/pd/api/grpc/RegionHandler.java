@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.metapb.RegionCodec;
+import dev.cairn.pd.api.admission.ResponseQuota;
 import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.schedule.driver.AskSplitResult;
@@ -32,6 +33,9 @@ import org.jspecify.annotations.Nullable;
 
 /// Handles the Region lookup, scan, split id and operator RPCs.
 final class RegionHandler {
+  /// The objects of one Region in a response. They share the keys with PD's own.
+  private static final int REGION_MESSAGE_BYTES = 512;
+
   private final RpcDispatcher dispatcher;
   private final PlacementDriver driver;
   private final List<HeartbeatListener> listeners;
@@ -84,12 +88,12 @@ final class RegionHandler {
         : region.toBuilder().setBuckets(PdpbCodec.toProto(buckets)).build();
   }
 
-  ScanRegionsResponse scan(ScanRegionsRequest request) {
+  ScanRegionsResponse scan(ScanRegionsRequest request, ResponseQuota.Reservation call) {
     var header = dispatcher.bootstrapCheckedHeader();
     var out = ScanRegionsResponse.newBuilder().setHeader(header);
     if (!header.hasError()) {
       var range = range(request.getStartKey(), request.getEndKey());
-      for (RegionInfo info : driver.scan(range, request.getLimit())) {
+      for (RegionInfo info : reserve(driver.scan(range, request.getLimit()), call)) {
         var region = PdpbCodec.toProto(driver.withRoutingLeader(info));
         // Older clients read the first two lists; every list has one element per Region.
         out.addRegionMetas(region.getRegion());
@@ -100,7 +104,8 @@ final class RegionHandler {
     return out.build();
   }
 
-  BatchScanRegionsResponse batchScan(BatchScanRegionsRequest request) {
+  BatchScanRegionsResponse batchScan(
+      BatchScanRegionsRequest request, ResponseQuota.Reservation call) {
     var header = dispatcher.bootstrapCheckedHeader();
     var out = BatchScanRegionsResponse.newBuilder();
     if (header.hasError()) {
@@ -137,8 +142,15 @@ final class RegionHandler {
       }
     }
     out.setHeader(header);
-    found.forEach(info -> out.addRegions(toProto(info, request.getNeedBuckets())));
+    reserve(found, call).forEach(info -> out.addRegions(toProto(info, request.getNeedBuckets())));
     return out.build();
+  }
+
+  /// Reserves the memory of the Regions' messages, before they are built.
+  private static List<RegionInfo> reserve(
+      List<RegionInfo> regions, ResponseQuota.Reservation call) {
+    call.growTo((long) regions.size() * REGION_MESSAGE_BYTES);
+    return regions;
   }
 
   private static boolean covers(List<RegionInfo> regions, KeyRange range, boolean cutByLimit) {

@@ -7,6 +7,7 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.grpc.GrpcSerializationFormats;
+import com.linecorp.armeria.common.util.Exceptions;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.RoutingContext;
 import com.linecorp.armeria.server.ServerBuilder;
@@ -17,13 +18,14 @@ import com.linecorp.armeria.server.grpc.GrpcServiceBuilder;
 import dev.cairn.net.access.Permission;
 import dev.cairn.net.access.PermissionTable;
 import dev.cairn.net.recovery.RecoveryApi;
+import dev.cairn.pd.api.admission.ResponseRefusedException;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
-/// Applies a [RequestQuota] to every request of one port, in place of Armeria's limits, which are
-/// the same for all methods and do not add up concurrent requests. Thread-safe.
+/// Applies a [RequestQuota] to every request and response of one port, in place of Armeria's
+/// limits, which are the same for all methods and do not add up concurrent requests. Thread-safe.
 final class RequestLimits {
   private final Function<ServiceRequestContext, RequestQuota> quotas;
 
@@ -56,7 +58,7 @@ final class RequestLimits {
             .maxRequestMessageLength(Integer.MAX_VALUE)
             // Setting up JSON as well would add more than a second to every start.
             .supportedSerializationFormats(GrpcSerializationFormats.PROTO)
-            .intercept(new UnreadResponseLimit())
+            .intercept(new UnreadResponseLimit(), new ResponseGate())
             .build();
     Function<HttpService, HttpService> limited =
         service -> decorator.apply(new LimitedGrpcService(service, grpc));
@@ -94,13 +96,21 @@ final class RequestLimits {
   /// streamed to the leader.
   HttpResponse limitHttpBody(
       HttpService service, ServiceRequestContext context, HttpRequest request) throws Exception {
-    if (AccessDecorator.isGrpc(context) || (!request.isOpen() && request.isEmpty())) {
+    var quota = quotas.apply(context);
+    var reservation = quota.responses().attachTo(context);
+    if (AccessDecorator.isGrpc(context)) {
       return service.serve(context, request);
     }
-    var gate = new HttpBodyGate(context, quotas.apply(context));
+    boolean hasBody = request.isOpen() || !request.isEmpty();
     return service
-        .serve(context, gate.guard(request))
-        .recover(StatusRuntimeException.class, refused -> httpError(refused.getStatus()));
+        .serve(context, hasBody ? new HttpBodyGate(context, quota).guard(request) : request)
+        .peekHeaders(headers -> reservation.growTo(headers.contentLength()))
+        .recover(cause ->
+            switch (Exceptions.peel(cause)) {
+              case ResponseRefusedException refused -> httpError(ResponseGate.status(refused));
+              case StatusRuntimeException refused -> httpError(refused.getStatus());
+              default -> HttpResponse.ofFailure(cause);
+            });
   }
 
   private static HttpResponse httpError(Status status) {

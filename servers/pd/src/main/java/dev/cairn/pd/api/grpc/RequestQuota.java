@@ -1,6 +1,7 @@
 package dev.cairn.pd.api.grpc;
 
 import dev.cairn.net.limit.MessageLimit;
+import dev.cairn.pd.api.admission.ResponseQuota;
 import io.grpc.Status;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -18,8 +19,10 @@ final class RequestQuota {
   private final long bytesMax;
   private final int heapPerBodyByte;
   private final AtomicLong heldBytes = new AtomicLong();
+  private final ResponseQuota responses;
 
-  private RequestQuota(MessageLimit limit, long bytesMax, int heapPerBodyByte) {
+  private RequestQuota(MessageLimit limit, long bytesMax, int heapPerBodyByte, long heap) {
+    this.responses = new ResponseQuota(heap);
     this.limit = limit;
     this.bytesMax = bytesMax;
     this.heapPerBodyByte = heapPerBodyByte;
@@ -28,7 +31,7 @@ final class RequestQuota {
   /// For clients and administrators. The least limit is etcd's. A body becomes a JSON tree.
   static RequestQuota forClients(long heap) {
     long size = Math.clamp(heap / 64, 2 * MEBIBYTE, 16 * MEBIBYTE);
-    return new RequestQuota(new MessageLimit(size, size * 4), heap / 8, 16);
+    return new RequestQuota(new MessageLimit(size, size * 4), heap / 8, 16, heap);
   }
 
   /// For the stores' reports and for the recovery of PD. A body is mostly one string.
@@ -43,7 +46,12 @@ final class RequestQuota {
 
   private static RequestQuota large(long wanted, long heap) {
     long size = Math.clamp(wanted, 16 * MEBIBYTE, 256 * MEBIBYTE);
-    return new RequestQuota(new MessageLimit(size, Math.max(heap / 3, size)), heap / 4, 6);
+    return new RequestQuota(new MessageLimit(size, Math.max(heap / 3, size)), heap / 4, 6, heap);
+  }
+
+  /// The quota of the responses to these requests.
+  ResponseQuota responses() {
+    return responses;
   }
 
   MessageLimit limit() {

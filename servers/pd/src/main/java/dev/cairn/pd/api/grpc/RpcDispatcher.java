@@ -3,6 +3,8 @@ package dev.cairn.pd.api.grpc;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.pd.api.admission.ResponseQuota;
+import dev.cairn.pd.api.admission.ResponseRefusedException;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
@@ -10,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import kvproto.pdpb.Error;
 import kvproto.pdpb.ErrorType;
@@ -86,12 +89,13 @@ public final class RpcDispatcher {
   }
 
   /// Runs `work` on the slow query pool, unless the call has timed out or was cancelled by then.
-  <T> void respondOnSlowQueryPool(RequestHeader header, StreamObserver<T> out, Supplier<T> work) {
+  <T> void respondOnSlowQueryPool(
+      RequestHeader header, StreamObserver<T> out, Function<ResponseQuota.Reservation, T> work) {
     var context = ServiceRequestContext.current();
     Runnable query =
         () -> {
           if (!context.isCancelled()) {
-            run(out, work);
+            run(out, () -> work.apply(ResponseQuota.of(context)));
           }
         };
     if (checkClusterId(header, out) && !threads.slowQueryPool().tryExecute(query)) {
@@ -183,6 +187,8 @@ public final class RpcDispatcher {
       return work.get();
     } catch (StatusRuntimeException e) {
       out.onError(e);
+    } catch (ResponseRefusedException e) {
+      out.onError(ResponseGate.status(e).asRuntimeException());
     } catch (IllegalArgumentException e) {
       out.onError(invalidArgument(e));
     } catch (CairnException e) {

@@ -3,6 +3,7 @@ package dev.cairn.pd.api.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Lists;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.Clock;
 import dev.cairn.engine.replicated.Peer;
@@ -114,8 +115,9 @@ public final class ApiJson {
     return new StoreResponse(storeMeta(store), storeStatus(store));
   }
 
+  /// Each Region is converted only when it is serialized, so that the response quota covers it.
   RegionResponse.Listing regions(List<RegionInfo> regions) {
-    return new RegionResponse.Listing(regions.size(), regions.stream().map(this::region).toList());
+    return new RegionResponse.Listing(regions.size(), Lists.transform(regions, this::region));
   }
 
   RegionResponse region(RegionInfo reported) {

@@ -55,29 +55,52 @@ final class ConfigRoutes {
         "/config",
         (ctx, body) -> {
           refuseUnsupported(ctx, body);
-          return body.has(LOG_LEVEL) ? setLogLevel(body) : update(ctx, body);
+          return body.has(LOG_LEVEL) ? setLogLevel(ctx, body) : update(ctx, body);
         });
     router.post("/config/schedule", (_, body) -> updated(apply(body, null)));
     router.post("/config/replicate", (_, body) -> updated(apply(body, null)));
     router.post("/config/label-property", (_, body) -> updateLabelProperty(body));
   }
 
-  /// pd-ctl prints "Success!" in place of a warning, so it may not set a key without effect.
-  private static void refuseUnsupported(ServiceRequestContext context, JsonNode body) {
+  /// pd-ctl prints "Success!" in place of a warning, so it may not set a key without effect. `cairn
+  /// ctl` asks for the same with `?strict=true`.
+  private void refuseUnsupported(ServiceRequestContext context, JsonNode body) {
     FixedConfigRoutes.refuseServerKeys(body);
     var headers = context.request().headers();
-    if (headers.contains("x-caller-id", "pd-ctl") || headers.contains("component", "pdctl")) {
+    if (context.queryParams().contains("strict", "true")
+        || headers.contains("x-caller-id", "pd-ctl")
+        || headers.contains("component", "pdctl")) {
       var withoutEffect = new TreeSet<String>();
-      var _ = readChanges(body, Map.of(), withoutEffect);
+      var keys = readChanges(body, Map.of(), withoutEffect).keySet();
       if (!withoutEffect.isEmpty()) {
         throw new IllegalArgumentException(
             "not supported: " + ConfigDialect.warning(withoutEffect));
       }
+      keys.forEach(this::refuseIfReplacedByRules);
+    }
+  }
+
+  private void refuseIfReplacedByRules(String key) {
+    boolean isReplaced =
+        driver.withCoordinator(scheduling ->
+            scheduling.settings().replication().enablePlacementRules()
+                && switch (key) {
+                  case "max-replicas" -> !scheduling.rules().followsDefaultCount();
+                  case "isolation-level" -> !scheduling.rules().followsDefaultLocation();
+                  default -> false;
+                });
+    if (isReplaced) {
+      throw new IllegalArgumentException(
+          key
+              + " would have no effect: the placement rule pd/default is changed, removed or overridden; change the rules with `cairn ctl rule`");
     }
   }
 
   /// As upstream, this changes the leader's level. It lasts until the process exits.
-  private static JsonResponse setLogLevel(JsonNode body) {
+  private static JsonResponse setLogLevel(ServiceRequestContext context, JsonNode body) {
+    if (HttpApi.ttl(context) != null) {
+      throw new IllegalArgumentException(LOG_LEVEL + " cannot be set for a limited time");
+    }
     if (body.size() > 1) {
       throw new IllegalArgumentException(LOG_LEVEL + " must be set in a request of its own");
     }

@@ -1,6 +1,5 @@
 package dev.cairn.pd.api.http;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.POJONode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -26,7 +25,6 @@ import dev.cairn.pd.schedule.operator.ScheduleCommand;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import dev.cairn.pd.service.tso.TsoAllocator;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -139,7 +137,7 @@ public final class HttpApi {
         UnsupportedPaths.reason(context.path())
             .map(reason -> route + " is not supported: " + reason)
             .orElse("no such path: " + route);
-    return respond(error(HttpStatus.NOT_FOUND, message));
+    return respond(context, error(HttpStatus.NOT_FOUND, message));
   }
 
   /// Registers a read route. It runs off the event loop, where it could delay TSO by building a
@@ -189,6 +187,7 @@ public final class HttpApi {
         .build((ctx, request) ->
             request.headers().contains(HttpHeaderNames.ORIGIN)
                 ? respond(
+                    ctx,
                     error(
                         HttpStatus.FORBIDDEN,
                         "requests from web pages (with an Origin header) may not change PD"))
@@ -205,10 +204,11 @@ public final class HttpApi {
       ServiceRequestContext context,
       Function<ServiceRequestContext, JsonResponse> handler) {
     var response = new CompletableFuture<HttpResponse>();
-    boolean accepted = pool.tryExecute(() -> response.complete(respond(handle(context, handler))));
+    boolean accepted =
+        pool.tryExecute(() -> response.complete(respond(context, handle(context, handler))));
     return accepted
         ? HttpResponse.of(response)
-        : respond(error(HttpStatus.SERVICE_UNAVAILABLE, "PD is busy; try again"));
+        : respond(context, error(HttpStatus.SERVICE_UNAVAILABLE, "PD is busy; try again"));
   }
 
   private JsonResponse handle(
@@ -274,26 +274,17 @@ public final class HttpApi {
     return new JsonResponse(status, TextNode.valueOf(message));
   }
 
-  private HttpResponse respond(JsonResponse response) {
+  private static HttpResponse respond(ServiceRequestContext context, JsonResponse response) {
     var body = response.body();
     if (body == null) {
       return HttpResponse.of(response.status(), MediaType.PLAIN_TEXT_UTF_8, "");
     }
-    try {
-      var bytes = PdJson.MAPPER.writerWithDefaultPrettyPrinter().writeValueAsBytes(body);
-      return HttpResponse.of(
-          response.status(),
-          MediaType.JSON_UTF_8,
-          response.status().isServerError() ? withNewline(bytes) : bytes);
-    } catch (JsonProcessingException e) {
-      throw new CairnException(ErrorCode.BUG, "cannot serialize the response as JSON", e);
-    }
-  }
-
-  private static byte[] withNewline(byte[] body) {
-    var line = Arrays.copyOf(body, body.length + 1);
-    line[body.length] = '\n';
-    return line;
+    return JsonBody.respond(
+        context,
+        response.status(),
+        PdJson.MAPPER.writerWithDefaultPrettyPrinter(),
+        body,
+        response.status().isServerError() ? "\n" : "");
   }
 
   /// A response status and its optional JSON body.

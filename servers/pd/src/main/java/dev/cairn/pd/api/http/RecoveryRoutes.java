@@ -5,8 +5,8 @@ import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
-import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.ServerBuilder;
+import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.net.recovery.RecoveryApi;
@@ -14,6 +14,7 @@ import dev.cairn.net.recovery.StoreSurvey;
 import dev.cairn.pd.metadata.recovery.ClusterRecovery;
 import dev.cairn.pd.service.keyspace.KeyspaceException;
 import java.util.Base64;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -22,6 +23,9 @@ import java.util.function.Function;
 ///
 /// @param commitPool runs the requests
 public record RecoveryRoutes(ClusterRecovery recovery, Loops.Pool commitPool) {
+  /// Saving copies all metadata, so saves take turns.
+  private static final Object SAVING = new Object();
+
   /// Registers the routes next to those of [HttpApi].
   public void register(ServerBuilder server) {
     add(server, HttpMethod.GET, RecoveryApi.RECOVERY, _ -> recovery.status());
@@ -38,11 +42,8 @@ public record RecoveryRoutes(ClusterRecovery recovery, Loops.Pool commitPool) {
         HttpMethod.POST,
         RecoveryApi.POLL,
         body -> recovery.poll(RecoveryApi.decode(body, RecoveryApi.Poll.class)));
-    add(
-        server,
-        HttpMethod.GET,
-        RecoveryApi.METADATA,
-        _ -> new RecoveryApi.SavedMetadata(Base64.getEncoder().encodeToString(recovery.save())));
+    // A RecoveryApi.SavedMetadata, whose base64 text is made only as it is written.
+    add(server, HttpMethod.GET, RecoveryApi.METADATA, _ -> Map.of("file", recovery.save()));
   }
 
   /// Registers the routes, and an explanation in place of the rest of the API.
@@ -50,8 +51,9 @@ public record RecoveryRoutes(ClusterRecovery recovery, Loops.Pool commitPool) {
     register(server);
     server.serviceUnder(
         "/pd/api/",
-        (_, _) ->
+        (context, _) ->
             json(
+                context,
                 HttpStatus.SERVICE_UNAVAILABLE,
                 "PD is being recovered and waits for the stores; see `cairn pd-recover --status`"));
   }
@@ -63,12 +65,18 @@ public record RecoveryRoutes(ClusterRecovery recovery, Loops.Pool commitPool) {
 
   private void add(
       ServerBuilder server, HttpMethod method, String path, Function<String, Object> handler) {
-    server.route().path(path).methods(method).build((_, request) -> serve(request, handler));
+    server
+        .route()
+        .path(path)
+        .methods(method)
+        .build((context, request) -> serve(context, request, handler));
   }
 
-  private HttpResponse serve(HttpRequest request, Function<String, Object> handler) {
+  private HttpResponse serve(
+      ServiceRequestContext context, HttpRequest request, Function<String, Object> handler) {
     if (request.headers().contains(HttpHeaderNames.ORIGIN)) {
       return json(
+          context,
           HttpStatus.FORBIDDEN,
           "requests from web pages (with an Origin header) may not use this route");
     }
@@ -78,18 +86,25 @@ public record RecoveryRoutes(ClusterRecovery recovery, Loops.Pool commitPool) {
             .thenCompose(body -> {
               var response = new CompletableFuture<HttpResponse>();
               if (!commitPool.tryExecute(
-                  () -> response.complete(handle(handler, body.contentUtf8())))) {
-                response.complete(json(HttpStatus.SERVICE_UNAVAILABLE, "PD is busy; try again"));
+                  () -> response.complete(handle(context, handler, body.contentUtf8())))) {
+                response.complete(
+                    json(context, HttpStatus.SERVICE_UNAVAILABLE, "PD is busy; try again"));
               }
               return response;
             }));
   }
 
-  private static HttpResponse handle(Function<String, Object> handler, String body) {
+  private static HttpResponse handle(
+      ServiceRequestContext context, Function<String, Object> handler, String body) {
     try {
-      return json(HttpStatus.OK, handler.apply(body));
+      if (context.path().equals(RecoveryApi.METADATA)) {
+        synchronized (SAVING) {
+          return json(context, HttpStatus.OK, handler.apply(body));
+        }
+      }
+      return json(context, HttpStatus.OK, handler.apply(body));
     } catch (IllegalArgumentException | KeyspaceException e) {
-      return json(HttpStatus.BAD_REQUEST, String.valueOf(e.getMessage()));
+      return json(context, HttpStatus.BAD_REQUEST, String.valueOf(e.getMessage()));
     } catch (CairnException e) {
       var status =
           switch (e.code()) {
@@ -97,11 +112,11 @@ public record RecoveryRoutes(ClusterRecovery recovery, Loops.Pool commitPool) {
             case PD_NOT_LEADING -> HttpStatus.SERVICE_UNAVAILABLE;
             default -> HttpStatus.INTERNAL_SERVER_ERROR;
           };
-      return json(status, String.valueOf(e.getMessage()));
+      return json(context, status, String.valueOf(e.getMessage()));
     }
   }
 
-  private static HttpResponse json(HttpStatus status, Object body) {
-    return HttpResponse.of(status, MediaType.JSON_UTF_8, RecoveryApi.encode(body));
+  private static HttpResponse json(ServiceRequestContext context, HttpStatus status, Object body) {
+    return JsonBody.respond(context, status, RecoveryApi.writer(), body, "");
   }
 }

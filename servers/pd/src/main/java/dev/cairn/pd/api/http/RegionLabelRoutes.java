@@ -13,6 +13,7 @@ import dev.cairn.pd.schedule.label.LabelRule;
 import dev.cairn.pd.schedule.label.RegionLabeler;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,9 +78,12 @@ final class RegionLabelRoutes {
       throw new IllegalArgumentException("the body must be a JSON array of rule ids");
     }
     var out = JsonNodeFactory.instance.arrayNode();
+    // A repeated id shares its nodes, so the tree is no larger than the rules.
+    var converted = new HashMap<String, JsonNode>();
     for (var id : ids) {
       withLabels(labels -> Optional.ofNullable(labels.rule(id.asText())))
-          .ifPresent(rule -> out.add(LabelJson.toJson(rule)));
+          .ifPresent(
+              rule -> out.add(converted.computeIfAbsent(rule.id(), _ -> LabelJson.toJson(rule))));
     }
     return HttpApi.ok(out);
   }

@@ -57,6 +57,7 @@ public final class BackupExtension implements PdExtension {
             env.loops(),
             core.probes().lockResolverClient(core.driver()),
             tasks::task,
+            tasks::takeHeldFlush,
             core::nextTimestamp,
             core.onFailure());
     term.every(TICK, locks::tick);

@@ -1,6 +1,7 @@
 package dev.cairn.pd.feature.definitions;
 
 import dev.cairn.base.tso.Timestamps;
+import dev.cairn.net.revocation.Revocations;
 import dev.cairn.pd.api.grpc.RpcDispatcher;
 import dev.cairn.pd.extension.LeaderCore;
 import dev.cairn.pd.service.definitions.DefinitionStore;
@@ -23,10 +24,11 @@ final class DefinitionsService extends DefinitionsGrpc.DefinitionsImplBase {
   private final DefinitionStore definitions;
   private final LeaderCore core;
 
-  DefinitionsService(LeaderCore core) {
+  DefinitionsService(LeaderCore core, Revocations revocations) {
     this.dispatcher = core.dispatcher();
     this.definitions =
-        new DefinitionStore(new BlockingEtcd(core.etcd()), core.driver(), core.gc().keyspaces());
+        new DefinitionStore(
+            new BlockingEtcd(core.etcd()), core.driver(), core.gc().keyspaces(), revocations);
     this.core = core;
   }
 

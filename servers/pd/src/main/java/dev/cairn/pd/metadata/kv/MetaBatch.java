@@ -1,6 +1,7 @@
 package dev.cairn.pd.metadata.kv;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.engine.Engine;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -8,11 +9,11 @@ import org.jspecify.annotations.Nullable;
 
 /// An atomic batch of [MetaStore] changes. The last change to a key wins. Not thread-safe.
 public final class MetaBatch {
+
   private final TreeMap<Key, Change> changes = new TreeMap<>();
 
   public MetaBatch put(Key key, byte[] value) {
-    changes.put(key, new Change(value));
-    return this;
+    return add(key, new Change(value));
   }
 
   /// Puts a number encoded by [MetaNumberCodec].
@@ -21,7 +22,17 @@ public final class MetaBatch {
   }
 
   public MetaBatch delete(Key key) {
-    changes.put(key, new Change(null));
+    return add(key, new Change(null));
+  }
+
+  /// No member could apply a committed entry with a key that the engine refuses.
+  private MetaBatch add(Key key, Change change) {
+    if (key.length() > Engine.KEY_BYTES_MAX) {
+      throw new IllegalArgumentException(
+          "a name or id is too long: its key in PD's metadata would have %d bytes, but the limit is %d"
+              .formatted(key.length(), Engine.KEY_BYTES_MAX));
+    }
+    changes.put(key, change);
     return this;
   }
 

@@ -25,10 +25,13 @@ import dev.cairn.pd.service.etcd.RevisionJump;
 import dev.cairn.pd.service.history.BreakStore;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import dev.cairn.pd.service.logbackup.BackupHistory;
+import dev.cairn.pd.service.safepoint.GcStateManager;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import org.slf4j.LoggerFactory;
 
 /// Turns the storage of one stopped member into that of a new Raft group with only this member, for
 /// `--force-new-cluster`. The cluster id and the member id stay. The new group id makes the old
@@ -52,6 +55,9 @@ public final class ForcedCluster {
   /// The ids continue from at least this many per millisecond since 1970, so that forcing another
   /// old member later does not repeat them. They stay below 2^53, which JSON tools can represent.
   public static final long IDS_PER_MILLI = 1000;
+
+  /// The id of the global GC barrier that follows a recovery.
+  public static final String HOLD_BARRIER = "pd-recover";
 
   private static final byte[] FORCED = Key.of("forced").bytes();
 
@@ -102,6 +108,7 @@ public final class ForcedCluster {
       var meta = new EngineView(preview);
       dropOtherMembers(new Membership(meta, old.self(), () -> 0), group, peerUrls, changes);
       raiseCounters(meta, tsoWindow, changes);
+      putHold(changes, env.clock().wallMillis());
     }
     var identity = new MemberIdentity(Math.max(1, env.random().nextLong() >>> 1), old.self());
     long term = Math.max(log.hardState(group).term(), log.lastTerm(group));
@@ -163,6 +170,20 @@ public final class ForcedCluster {
     BreakStore.putPdRecovery(changes, Timestamps.ofMillis(bound));
     BackupHistory.putPdRecovery(meta, Timestamps.ofMillis(bound), changes);
     KeyspaceManager.skipIds(meta, changes);
-    RevisionJump.add(meta, REVISION_MARGIN, changes);
+    int tokens = RevisionJump.add(meta, REVISION_MARGIN, 0, Set.of(), changes);
+    if (tokens > 0) {
+      LoggerFactory.getLogger(ForcedCluster.class)
+          .atWarn()
+          .addKeyValue("tokens", tokens)
+          .log(
+              "the tokens of the HTTP API are disabled, since a revocation may be lost; see `cairn token enable`");
+    }
+  }
+
+  /// Stops GC and replica scheduling, as every recovery does; see `recovery.RecoveryHold`.
+  public static void putHold(MetaBatch changes, long nowMillis) {
+    changes.put(MetaKeys.SCHEDULING_HELD, nowMillis);
+    // Safe points never go back, so a barrier at the lowest timestamp stops all of them in place.
+    GcStateManager.putGlobalBarrier(changes, HOLD_BARRIER, 1);
   }
 }

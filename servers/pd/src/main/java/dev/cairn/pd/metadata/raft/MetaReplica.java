@@ -220,6 +220,7 @@ public final class MetaReplica implements AutoCloseable {
         case GroupMessage.Removed _,
             GroupMessage.StoreAlive _,
             GroupMessage.EntryFiles _,
+            GroupMessage.DestroyRange _,
             GroupMessage.Merged _,
             GroupMessage.ReadIndexRejected _,
             GroupMessage.ResolvedTs _ ->

@@ -1,5 +1,6 @@
 package dev.cairn.pd.metadata.recovery;
 
+import com.google.common.base.Joiner;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.GcSafePoints;
@@ -18,7 +19,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
-import java.util.stream.Collectors;
 
 /// What is known of one cluster, and whether that is enough to serve it again. Immutable.
 final class Evidence {
@@ -84,10 +84,11 @@ final class Evidence {
     var missing = missingStores(contacts);
     var gaps = regions.gaps();
     if (!missing.isEmpty()) {
-      var ids = missing.stream().map(String::valueOf).collect(Collectors.joining(","));
+      var gone = goneStores();
+      gone.addAll(missing);
       obstacles.add(
           "stores %s have not reported: start them, or name their directories with --store-dirs; if they will never return, add --gone-stores %s"
-              .formatted(ids, ids));
+              .formatted(Joiner.on(',').join(missing), Joiner.on(',').join(gone)));
     } else if (reports.isEmpty()) {
       obstacles.add(ClusterRecovery.NO_STORE);
     } else if (!gaps.isEmpty() && !request.allowMissingRanges()) {

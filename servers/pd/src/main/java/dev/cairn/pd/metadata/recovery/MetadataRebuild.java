@@ -9,6 +9,7 @@ import dev.cairn.base.error.Invariant;
 import dev.cairn.base.format.ClusterFormat;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.base.tso.Timestamps;
+import dev.cairn.net.access.BlockFile;
 import dev.cairn.net.recovery.StoreSurvey;
 import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.cluster.StoreMeta;
@@ -32,7 +33,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import kvproto.keyspacepb.KeyspaceMeta;
+import kvproto.keyspacepb.KeyspaceState;
 
 /// Writes the metadata of a recovered cluster, while PD serves nothing. Only the last batch makes
 /// it the cluster's PD; until then every step can be repeated. Used once.
@@ -89,10 +92,11 @@ final class MetadataRebuild {
     if (fromOldMember) {
       findings.add(
           "warning: GC barriers, settings and rules that the old member had not received are lost;"
-              + " set them again now");
+              + " set them again");
     } else {
       takeOver(cluster, maxReplicas);
     }
+    ForcedCluster.putHold(commit, clock.wallMillis());
     var records = new RecoveryRecords(meta);
     meta.apply(records.endCollecting(records.putFindings(commit, findings)));
     return findings;
@@ -164,12 +168,30 @@ final class MetadataRebuild {
     BreakStore.putPdRecovery(commit, Timestamps.ofMillis(tsoBound));
     BackupHistory.putPdRecovery(meta, Timestamps.ofMillis(tsoBound), commit);
     commit.delete(GcStateManager.globalBarrierKey(LogBackupTasks.BARRIER));
+    var clients = new TreeSet<String>();
+    savedBlocks().forEach(blocks -> clients.addAll(blocks.clients()));
+    clients.forEach(client -> findings.add("the client '%s' stays blocked".formatted(client)));
     // No store knows the etcd revision, so the time stands in for it.
-    RevisionJump.add(
-        meta, ForcedCluster.REVISION_MARGIN, tsoBound * ForcedCluster.IDS_PER_MILLI, commit);
+    int tokens =
+        RevisionJump.add(
+            meta,
+            ForcedCluster.REVISION_MARGIN,
+            tsoBound * ForcedCluster.IDS_PER_MILLI,
+            clients,
+            commit);
+    if (tokens > 0) {
+      findings.add(
+          "warning: %d tokens of the HTTP API are disabled, since PD may have lost their revocation; see `cairn token list --disabled` and `cairn token enable`"
+              .formatted(tokens));
+    }
     findings.add("new ids start at " + idBound);
     findings.add(
         "new timestamps start at " + DecodedSurvey.describe(Timestamps.ofMillis(tsoBound)));
+  }
+
+  private Stream<BlockFile.Contents> savedBlocks() {
+    return evidence.reports().stream()
+        .flatMap(report -> Stream.ofNullable(report.survey().blocks()));
   }
 
   private long stored(Key key) {
@@ -228,9 +250,18 @@ final class MetadataRebuild {
     var ids = new TreeSet<>(ownGc);
     ids.addAll(names.keySet());
     evidence.reports().forEach(report -> ids.addAll(report.survey().keyspaces()));
+    var refused = new TreeSet<Integer>();
+    savedBlocks().forEach(blocks -> refused.addAll(blocks.keyspaces().keySet()));
+    ids.addAll(refused);
     for (int id : ids) {
       var wanted = names.get(id);
       var keyspace = keyspaces.recover(id, wanted, ownGc.contains(id));
+      if (refused.contains(id) && keyspace.getState() == KeyspaceState.ENABLED) {
+        keyspace = keyspaces.updateState(id, KeyspaceState.DISABLED);
+        findings.add(
+            "keyspace %d is disabled, because the stores last knew it as not enabled"
+                .formatted(id));
+      }
       if (!known.contains(id) && !ownGc.contains(id) && !hasRunningStore()) {
         findings.add(
             "warning: stopped stores cannot tell whether keyspace %d had keyspace-level GC. It now shares the cluster's safe point, so any older history that it kept is deleted"
@@ -333,10 +364,7 @@ final class MetadataRebuild {
         .put(
             MetaKeys.BOOTSTRAPPED,
             MetaNumberCodec.read(file, MetaKeys.BOOTSTRAPPED, clock.wallMillis()))
-        .put(MetaKeys.MAX_REPLICAS, replicas)
-        .put(MetaKeys.SCHEDULING_HELD, clock.wallMillis());
-    // Safe points never go back, so a barrier at the lowest timestamp stops all of them in place.
-    GcStateManager.putGlobalBarrier(commit, RecoveryHold.BARRIER, 1);
+        .put(MetaKeys.MAX_REPLICAS, replicas);
   }
 
   private static Instant time(long millis) {

@@ -3,6 +3,7 @@ package dev.cairn.pd.metadata.recovery;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.kv.MetaView;
+import dev.cairn.pd.metadata.raft.ForcedCluster;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.service.safepoint.GcStateManager;
 import java.util.TreeSet;
@@ -13,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /// barriers and rules that may have been lost. Thread-safe.
 public record RecoveryHold(MetaView meta, PlacementDriver driver, GcStateManager gc) {
   /// The id of the global GC barrier.
-  public static final String BARRIER = "pd-recover";
+  public static final String BARRIER = ForcedCluster.HOLD_BARRIER;
 
   private static final Logger log = LoggerFactory.getLogger(RecoveryHold.class);
 

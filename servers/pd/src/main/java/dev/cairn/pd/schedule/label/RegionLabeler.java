@@ -13,6 +13,7 @@ import dev.cairn.net.json.Json;
 import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.kv.MetaStore;
+import dev.cairn.pd.schedule.rule.RuleOverlap;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Manages Region label rules. PD interprets two labels:
@@ -102,6 +104,10 @@ public final class RegionLabeler {
   /// Deletes the rules in `deletes`, then adds or replaces those in `puts`. Durable when this
   /// returns.
   public void patch(Collection<String> deletes, Collection<LabelRule> puts) {
+    var next = new TreeMap<>(rules);
+    deletes.forEach(next::remove);
+    puts.forEach(rule -> next.put(rule.id(), rule));
+    RuleOverlap.check(ranges(rules), ranges(next));
     var batch = new MetaBatch();
     deletes.forEach(id -> batch.delete(MetaKeys.regionLabel(id)));
     for (LabelRule rule : puts) {
@@ -109,9 +115,13 @@ public final class RegionLabeler {
       batch.put(MetaKeys.regionLabel(rule.id()), json.getBytes(UTF_8));
     }
     meta.apply(batch);
-    deletes.forEach(rules::remove);
-    puts.forEach(rule -> rules.put(rule.id(), rule));
+    rules.clear();
+    rules.putAll(next);
     rebuildIndex();
+  }
+
+  private static Stream<KeyRange> ranges(Map<String, LabelRule> rules) {
+    return rules.values().stream().flatMap(rule -> rule.ranges().stream());
   }
 
   /// Deletes the rules whose labels have all expired.

@@ -122,6 +122,19 @@ public final class RuleManager {
     return ruleSet;
   }
 
+  /// Whether `max-replicas` decides the number of replicas of any key.
+  public boolean followsDefaultCount() {
+    return effectiveRules()
+        .applied(PlacementRule.DEFAULT)
+        .filter(rule -> rule.role() != PlacementRule.Role.LEADER)
+        .isPresent();
+  }
+
+  /// Whether `isolation-level` applies to any key.
+  public boolean followsDefaultLocation() {
+    return followsDefaultCount() && !persisted.rules.containsKey(PlacementRule.DEFAULT.toString());
+  }
+
   private Draft withDefaultRule(PlacementRule defaultRule) {
     var draft = persisted.copy();
     var changed = persisted.rules.get(PlacementRule.DEFAULT.toString());
@@ -143,6 +156,9 @@ public final class RuleManager {
     var defaultRule = defaultRuleSupplier.get();
     var next = withDefaultRule(defaultRule);
     work.accept(next);
+    RuleOverlap.check(
+        effectiveRules().rules().stream().map(PlacementRule::range),
+        next.rules().stream().map(PlacementRule::range));
     var nextSet = new RuleSet(next.rules(), next.groups);
     var nextDefault = next.rules.get(PlacementRule.DEFAULT.toString());
     if (nextDefault != null && nextDefault.equals(defaultRule.withCount(nextDefault.count()))) {

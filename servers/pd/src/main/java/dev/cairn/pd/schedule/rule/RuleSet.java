@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -99,6 +100,14 @@ public final class RuleSet {
   /// The configured groups, by id.
   public Map<String, RuleGroup> groups() {
     return groups;
+  }
+
+  /// The rule with this id, unless it is overridden for all keys.
+  public Optional<PlacementRule> applied(PlacementRule.Id id) {
+    return byStart.values().stream()
+        .flatMap(List::stream)
+        .filter(rule -> rule.id().equals(id))
+        .findAny();
   }
 
   /// The rules that apply to a key.

@@ -14,6 +14,7 @@ import dev.cairn.pd.service.logbackup.StorageUrls;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -25,6 +26,7 @@ import kvproto.cairnpb.BackupScheduleInfo;
 import kvproto.cairnpb.BackupScheduleProgress;
 import kvproto.cairnpb.BackupScheduleRecord;
 import kvproto.cairnpb.BackupScheduleResponse;
+import kvproto.cairnpb.JobRecord;
 import kvproto.cairnpb.LogTaskInfo;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -91,6 +93,12 @@ public final class BackupSchedules {
         clock.wallMillis());
   }
 
+  /// The latest runs, oldest first. Never blocks.
+  public List<JobRecord> runs() {
+    var record = stored.record();
+    return ScheduleRuns.of(record, isLeased(record), clock.wallMillis());
+  }
+
   /// The schedule without credentials, compared with the digest of a URL; no header. Never blocks.
   public BackupScheduleResponse describe(ByteString urlDigest) {
     var current = stored;
@@ -122,8 +130,8 @@ public final class BackupSchedules {
       rememberRetention(old, record);
       forgetBackups(record);
     }
-    if (old.hasRun() && !(shown.equals(old.getSchedule()) && url.equals(stored.url()))) {
-      record.getRunBuilder().setCancelled(true);
+    if (!(shown.equals(old.getSchedule()) && url.equals(stored.url()))) {
+      ScheduleRuns.cancel(old, record, clock.wallMillis());
     }
     save(record.build(), url);
     log.atInfo().addKeyValue("storage", StorageUrls.location(url)).log("backup schedule set");
@@ -159,15 +167,13 @@ public final class BackupSchedules {
     if (!old.hasSchedule() || !(setBy.isEmpty() || setBy.equals(old.getSchedule().getSetBy()))) {
       return;
     }
-    var record = BackupScheduleRecord.newBuilder();
+    var record = BackupScheduleRecord.newBuilder().addAllEndedRuns(old.getEndedRunsList());
     rememberRetention(old, record);
     if (!keepLog) {
       record.getProgressBuilder().setOwnLogLocation(old.getProgress().getOwnLogLocation());
     }
     // The lease stays, so that no run of a new schedule overlaps this one.
-    if (old.hasRun()) {
-      record.setRun(old.getRun().toBuilder().setCancelled(true));
-    }
+    ScheduleRuns.cancel(old, record, clock.wallMillis());
     save(record.build(), "");
     log.atInfo().log("backup schedule removed");
     stopOwnLog();
@@ -271,13 +277,11 @@ public final class BackupSchedules {
     if (task != null) {
       grant.setLogTask(task);
     }
+    var next = record.toBuilder();
+    ScheduleRuns.abandon(record, next, clock.wallMillis());
     save(
-        record.toBuilder()
-            .setRun(
-                BackupScheduleRecord.Run.newBuilder()
-                    .setId(id)
-                    .setStoreId(store)
-                    .setPhase("start")));
+        next.setRun(
+            BackupScheduleRecord.Run.newBuilder().setId(id).setStoreId(store).setPhase("start")));
     log.atInfo().addKeyValue("store", store).log("a run of the backup schedule begins");
     return grant.build();
   }
@@ -303,12 +307,14 @@ public final class BackupSchedules {
   }
 
   private void finish(BackupScheduleRecord.Builder record, String error) {
+    ScheduleRuns.finish(record, shorten(error), clock.wallMillis());
     record.clearRun().clearChanged();
     if (record.getProgress().getLastBackup().getBackupTs() > record.getRequestedTs()) {
       record.clearRequestedTs();
     }
     if (error.isEmpty()) {
       record.clearFailedRuns().clearRetryTs();
+      logTasks.forgetRawGapsUpTo(record.getProgress().getRecoverableFromTs());
       log.atInfo()
           .addKeyValue("last_backup", record.getProgress().getLastBackup().getPath())
           .log("a run of the backup schedule has finished");
@@ -358,9 +364,7 @@ public final class BackupSchedules {
     }
     var record = old.toBuilder().setChanged(true).clearRetryTs();
     forgetBackups(record);
-    if (old.hasRun()) {
-      record.getRunBuilder().setCancelled(true);
-    }
+    ScheduleRuns.cancel(old, record, clock.wallMillis());
     recordFailure(
         record,
         "a new log and a full backup follow under the id %d, because %s. The earlier backups can still be restored, and this cluster no longer deletes them"

@@ -7,6 +7,7 @@ import dev.cairn.base.tso.Timestamps;
 import dev.cairn.net.pdapi.BackupScheduleResponse;
 import dev.cairn.net.pdapi.BackupScheduleResponse.Backup;
 import dev.cairn.net.pdapi.BackupScheduleResponse.Failure;
+import dev.cairn.net.pdapi.BackupScheduleResponse.Gap;
 import dev.cairn.net.pdapi.BackupScheduleResponse.Log;
 import dev.cairn.net.pdapi.BackupScheduleResponse.Run;
 import dev.cairn.net.pdapi.BackupScheduleResponse.Schedule;
@@ -193,7 +194,9 @@ public record ScheduleStatus(
         describeSchedule(),
         lastBackup().getBackupTs() == 0 ? null : describeLastBackup(),
         record.getProgress().getBackups(),
-        hasWindow() ? new Window(time(windowStartMillis()), time(windowEndMillis())) : null,
+        hasWindow()
+            ? new Window(time(windowStartMillis()), time(windowEndMillis()), rawGaps())
+            : null,
         new Log(logState(), log.hasTask() ? log.getTask().getStorageUrl() : null, ownsLog()),
         record.getFailures() > 0
             ? new Failure(time(millis(record.getFailureTs())), record.getFailure())
@@ -203,6 +206,22 @@ public record ScheduleStatus(
         /* requested= */ (record.getChanged() || record.getRequestedTs() != 0)
             && record.getRetryTs() == 0
             && !lacksCredentials);
+  }
+
+  /// Their bounds are rounded outwards, and can be restored unless they are the window's.
+  private List<Gap> rawGaps() {
+    var task = log.getTask();
+    long startTs = record.getProgress().getRecoverableFromTs();
+    return task.getRawGapsList().stream()
+        .filter(gap ->
+            task.getHasRawData()
+                && gap.getToTs() > startTs
+                && gap.getFromTs() < task.getCheckpoint())
+        .map(gap ->
+            new Gap(
+                time(Math.max(millis(gap.getFromTs()), windowStartMillis())),
+                time(Math.min(millis(gap.getToTs()) + 1, windowEndMillis()))))
+        .toList();
   }
 
   private List<String> problems() {

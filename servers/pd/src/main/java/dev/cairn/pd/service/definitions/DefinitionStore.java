@@ -8,6 +8,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.net.json.Json;
 import dev.cairn.net.placement.DefinitionsClient;
+import dev.cairn.net.revocation.Revocations;
+import dev.cairn.net.revocation.RevokedKeys;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.schedule.label.LabelJson;
 import dev.cairn.pd.schedule.label.LabelRule;
@@ -23,6 +25,7 @@ import dev.cairn.pd.service.resourcegroup.TenantQuota;
 import java.util.Base64;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import kvproto.cairnpb.Definition;
 import kvproto.cairnpb.FunctionDefinition;
 import kvproto.cairnpb.GetDefinitionsResponse;
@@ -41,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 /// | `placement rule group` | the group | a [RuleBundle] as JSON |
 /// | `Region label rule` | the rule | see [LabelJson] |
 /// | `keyspace id floor` | `cluster` | [KeyspaceManager#nextId], which a put only raises |
+/// | `revoked key` | its hash | its name |
 ///
 /// The default placement rule follows each cluster's own `max-replicas` and `location-labels`, so
 /// it is restored only if it has constraints, a range or another role.
@@ -55,6 +59,7 @@ public final class DefinitionStore {
   private final FunctionCatalog functions;
   private final PlacementDriver driver;
   private final KeyspaceManager keyspaces;
+  private final Revocations revocations;
   private volatile @Nullable Encoded latest;
 
   private record Sources(
@@ -64,16 +69,22 @@ public final class DefinitionStore {
       List<KeyValue> quotas,
       List<FunctionDefinition> functions,
       RuleSet rules,
-      List<LabelRule> labels) {}
+      List<LabelRule> labels,
+      RevokedKeys revoked) {}
 
   /// Kept because every store asks often during a log backup.
   private record Encoded(Sources sources, GetDefinitionsResponse response) {}
 
-  public DefinitionStore(BlockingEtcd etcd, PlacementDriver driver, KeyspaceManager keyspaces) {
+  public DefinitionStore(
+      BlockingEtcd etcd,
+      PlacementDriver driver,
+      KeyspaceManager keyspaces,
+      Revocations revocations) {
     this.etcd = etcd;
     this.functions = new FunctionCatalog(etcd);
     this.driver = driver;
     this.keyspaces = keyspaces;
+    this.revocations = revocations;
   }
 
   /// The keyspaces, the other definitions and their digest.
@@ -86,7 +97,8 @@ public final class DefinitionStore {
             etcd.list(TenantQuota.DIRECTORY),
             functions.list(),
             driver.inspect(scheduling -> scheduling.rules().effectiveRules()),
-            driver.inspect(scheduling -> scheduling.labels().rules()));
+            driver.inspect(scheduling -> scheduling.labels().rules()),
+            revocations.keys());
     var known = latest;
     if (known == null || !known.sources.equals(sources)) {
       known = new Encoded(sources, encode(sources));
@@ -127,6 +139,10 @@ public final class DefinitionStore {
     sources.labels.stream()
         .filter(rule -> !rule.id().startsWith(RegionLabeler.KEYSPACE_RULE_PREFIX))
         .forEach(rule -> add(out, LABEL_RULE, rule.id(), LabelJson.toJson(rule).toString()));
+    sources
+        .revoked
+        .names()
+        .forEach((key, name) -> add(out, DefinitionsClient.REVOKED_KEY, key, name));
     if (sources.nextKeyspaceId > sources.keyspaces.getLast().getId() + 1) {
       out.addDefinitions(DefinitionsClient.keyspaceIdFloor(sources.nextKeyspaceId));
     }
@@ -170,6 +186,8 @@ public final class DefinitionStore {
       case LABEL_RULE -> putLabelRule(parse(value));
       case DefinitionsClient.KEYSPACE_ID_FLOOR ->
           keyspaces.reserveIdsBelow(Integer.parseInt(value));
+      case DefinitionsClient.REVOKED_KEY ->
+          revocations.add(new RevokedKeys(Map.of(definition.getId(), value)));
       default -> throw new IllegalArgumentException("this release does not know its kind");
     }
   }

@@ -10,8 +10,6 @@ import java.util.Deque;
 ///
 /// Not thread-safe.
 final class AutoCompactionPolicy {
-  /// The space quota: above this memory use, puts and lease grants are rejected.
-  static final long QUOTA_BYTES = 128L << 20;
 
   private static final long RETENTION_NANOS = Duration.ofHours(1).toNanos();
   private static final long SAMPLE_INTERVAL_NANOS = Duration.ofMinutes(5).toNanos();
@@ -30,9 +28,9 @@ final class AutoCompactionPolicy {
   }
 
   /// The revision to compact to now, or 0, given the latest durable revision. Called on every tick.
-  long compactionTarget(RevisionedMap map, long durable) {
+  long compactionTarget(EtcdQuota quota, long durable) {
     long now = clock.monotonicNanos();
-    if (map.bytes() > QUOTA_BYTES / 2 && now - lastForcedNanos > FORCED_INTERVAL_NANOS) {
+    if (quota.isHalfFull() && now - lastForcedNanos > FORCED_INTERVAL_NANOS) {
       lastForcedNanos = now;
       return durable;
     }

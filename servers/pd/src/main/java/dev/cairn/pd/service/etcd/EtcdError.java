@@ -18,6 +18,9 @@ public enum EtcdError {
   /// Cairn's own: no store would run a log backup task that BR stores here.
   BR_LOG_TASK(
       "Cairn does not support 'br log'; use 'cairn log start' for log backup, and 'cairn restore point'"),
+  /// Cairn's own. The request had no effect.
+  RESPONSE_TOO_LARGE(
+      "the ranges of this transaction hold more data than one response of PD may have; read them in separate requests"),
   TOO_MANY_REQUESTS("etcdserver: too many requests"),
   /// This member is not the leader; the request had no effect.
   NO_LEADER("etcdserver: no leader"),

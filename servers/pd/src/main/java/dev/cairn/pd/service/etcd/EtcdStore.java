@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import kvproto.etcdserverpb.CompactionRequest;
 import kvproto.etcdserverpb.CompactionResponse;
@@ -68,6 +69,7 @@ public final class EtcdStore {
   private final CommitPipeline pipeline;
   private final RevisionedMap map;
   private final Lessor leases;
+  private final EtcdQuota quota;
   private final PreconditionChecker preconditions;
   private final AutoCompactionPolicy compactionPolicy;
   private final Set<WatchStream> streams = new LinkedHashSet<>();
@@ -82,12 +84,14 @@ public final class EtcdStore {
   /// @param loop runs all work; its owner closes it after the store
   /// @param headerTemplate the response header, without the revision
   /// @param hasLease whether the leader lease is valid
+  /// @param spaceBytes the space quota; see [EtcdQuota#spaceOf]
   public record Dependencies(
       Clock clock,
       RandomSource random,
       Loop loop,
       ResponseHeader headerTemplate,
-      BooleanSupplier hasLease) {}
+      BooleanSupplier hasLease,
+      long spaceBytes) {}
 
   /// Loads the store from the metadata; may throw [CairnException]. If a commit fails later, the
   /// store closes and calls `onFailure` on the loop.
@@ -102,7 +106,8 @@ public final class EtcdStore {
     this.map = EtcdBackend.loadIndex(meta);
     this.leases = new Lessor(clock);
     EtcdBackend.loadLeases(meta, map, leases);
-    this.preconditions = new PreconditionChecker(map, leases);
+    this.quota = new EtcdQuota(dependencies.spaceBytes, map, leases);
+    this.preconditions = new PreconditionChecker(map, leases, quota);
     this.compactionPolicy = new AutoCompactionPolicy(clock);
     this.publishedRevision = map.revision();
     loop.execute(() -> {
@@ -124,6 +129,7 @@ public final class EtcdStore {
       serve(
           callback,
           () -> preconditions.check(request),
+          () -> estimate().of(request),
           change -> change.range(request).toBuilder().setHeader(header()).build());
     }
   }
@@ -133,6 +139,7 @@ public final class EtcdStore {
       serve(
           callback,
           () -> preconditions.check(request),
+          () -> estimate().of(request),
           change -> change.put(request).toBuilder().setHeader(header()).build());
     }
   }
@@ -142,6 +149,7 @@ public final class EtcdStore {
       serve(
           callback,
           () -> null,
+          () -> estimate().of(request),
           change -> change.delete(request).toBuilder().setHeader(header()).build());
     }
   }
@@ -155,6 +163,7 @@ public final class EtcdStore {
             execute(
                 counted,
                 () -> preconditions.check(path),
+                () -> estimate().of(path),
                 change -> change.txn(path).toBuilder().setHeader(header()).build());
           });
     }
@@ -170,6 +179,7 @@ public final class EtcdStore {
                     execute(
                         counted,
                         () -> preconditions.check(request),
+                        EtcdStore::small,
                         _ -> {
                           compact(request.getRevision());
                           return CompactionResponse.newBuilder().setHeader(header()).build();
@@ -181,6 +191,7 @@ public final class EtcdStore {
     serve(
         callback,
         () -> preconditions.check(request),
+        EtcdStore::small,
         change -> {
           long id = request.getID() == 0 ? freeLeaseId() : request.getID();
           var lease = change.grant(id, request.getTTL());
@@ -196,6 +207,7 @@ public final class EtcdStore {
     serve(
         callback,
         () -> preconditions.checkLeaseExists(request.getID()),
+        EtcdStore::small,
         change -> {
           change.revoke(request.getID());
           return LeaseRevokeResponse.newBuilder().setHeader(header()).build();
@@ -208,6 +220,7 @@ public final class EtcdStore {
     serve(
         callback,
         () -> null,
+        EtcdStore::small,
         _ ->
             LeaseKeepAliveResponse.newBuilder()
                 .setHeader(header())
@@ -221,6 +234,7 @@ public final class EtcdStore {
     serve(
         callback,
         () -> null,
+        request.getKeys() ? map::bytes : EtcdStore::small,
         _ -> {
           var response =
               LeaseTimeToLiveResponse.newBuilder().setHeader(header()).setID(request.getID());
@@ -241,6 +255,7 @@ public final class EtcdStore {
     serve(
         callback,
         () -> null,
+        () -> (long) leases.count() * EtcdQuota.LEASE_BYTES,
         _ -> {
           var response = LeaseLeasesResponse.newBuilder().setHeader(header());
           leases
@@ -255,6 +270,7 @@ public final class EtcdStore {
     serve(
         callback,
         () -> null,
+        EtcdStore::small,
         _ ->
             StatusResponse.newBuilder()
                 .setHeader(header())
@@ -269,7 +285,8 @@ public final class EtcdStore {
   /// Opens a watch stream for `client`.
   public WatchStream watch(WatchSink client) {
     var view =
-        new WatchStream.Dependencies(loop, clock, map, () -> publishedRevision, headerTemplate);
+        new WatchStream.Dependencies(
+            loop, clock, map, quota, () -> publishedRevision, headerTemplate);
     var stream = new WatchStream(view, client, streams::remove);
     loop.execute(() -> {
       if (closed) {
@@ -290,8 +307,9 @@ public final class EtcdStore {
   private <T> void serve(
       EtcdCallback<T> callback,
       Supplier<@Nullable EtcdError> precondition,
+      LongSupplier responseBytes,
       Function<EtcdWriteTxn, T> work) {
-    admit(callback, counted -> execute(counted, precondition, work));
+    admit(callback, counted -> execute(counted, precondition, responseBytes, work));
   }
 
   private <T> void admit(EtcdCallback<T> callback, Consumer<EtcdCallback<T>> work) {
@@ -318,8 +336,11 @@ public final class EtcdStore {
   private <T> void execute(
       EtcdCallback<T> callback,
       Supplier<@Nullable EtcdError> precondition,
+      LongSupplier responseBytes,
       Function<EtcdWriteTxn, T> work) {
-    var error = precondition.get();
+    var unmet = precondition.get();
+    long bytes = unmet == null ? responseBytes.getAsLong() : 0;
+    var error = unmet == null ? quota.reserveResponse(bytes) : unmet;
     Runnable outcome;
     if (error == null) {
       var change = new EtcdWriteTxn(map, leases);
@@ -331,6 +352,7 @@ public final class EtcdStore {
     }
     pipeline.whenDurable(
         () -> {
+          quota.releaseResponse(error == null ? bytes : 0);
           // Check the lease last: a new leader may have changed what was read.
           if (hasLease.getAsBoolean()) {
             outcome.run();
@@ -339,6 +361,15 @@ public final class EtcdStore {
           }
         },
         () -> callback.sendError(EtcdError.LEADER_LOST));
+  }
+
+  /// The estimate of a response that holds no stored data.
+  private static long small() {
+    return 0;
+  }
+
+  private ResponseEstimate estimate() {
+    return new ResponseEstimate(map, quota.responseBytesMax());
   }
 
   private void commit(EtcdWriteTxn change) {
@@ -370,7 +401,7 @@ public final class EtcdStore {
       change.revoke(lease.id());
       commit(change);
     }
-    long target = compactionPolicy.compactionTarget(map, publishedRevision);
+    long target = compactionPolicy.compactionTarget(quota, publishedRevision);
     if (target > map.compactRevision() && target > RevisionedMap.INITIAL_REVISION) {
       compact(target);
     }

@@ -16,7 +16,9 @@ record KeyVersion(Revision position, Event event) {
     return position.main();
   }
 
+  /// The index has another copy of the key, and so has its lease.
   int bytes() {
-    return event.getSerializedSize() + OVERHEAD_BYTES;
+    int copies = event.getKv().getLease() == 0 ? 1 : 2;
+    return event.getSerializedSize() + copies * event.getKv().getKey().size() + OVERHEAD_BYTES;
   }
 }

@@ -32,6 +32,10 @@ final class Lessor {
     return leases.get(id);
   }
 
+  int count() {
+    return leases.size();
+  }
+
   boolean has(long id) {
     return leases.containsKey(id);
   }

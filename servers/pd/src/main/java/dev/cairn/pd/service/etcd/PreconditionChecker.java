@@ -16,10 +16,12 @@ import org.jspecify.annotations.Nullable;
 final class PreconditionChecker {
   private final RevisionedMap map;
   private final Lessor leases;
+  private final EtcdQuota quota;
 
-  PreconditionChecker(RevisionedMap map, Lessor leases) {
+  PreconditionChecker(RevisionedMap map, Lessor leases, EtcdQuota quota) {
     this.map = map;
     this.leases = leases;
+    this.quota = quota;
   }
 
   @Nullable EtcdError check(RangeRequest request) {
@@ -27,7 +29,7 @@ final class PreconditionChecker {
   }
 
   @Nullable EtcdError check(PutRequest request) {
-    if (map.bytes() > AutoCompactionPolicy.QUOTA_BYTES) {
+    if (quota.isFull()) {
       return EtcdError.NO_SPACE;
     }
     if (request.getLease() != 0 && !leases.has(request.getLease())) {
@@ -50,7 +52,7 @@ final class PreconditionChecker {
   }
 
   @Nullable EtcdError check(LeaseGrantRequest request) {
-    if (map.bytes() > AutoCompactionPolicy.QUOTA_BYTES) {
+    if (quota.isFull()) {
       return EtcdError.NO_SPACE;
     }
     if (request.getTTL() > Lessor.TTL_MAX) {

@@ -85,18 +85,21 @@ final class RevisionedMap {
 
   /// The key-values of a range at a revision, in key order.
   List<KeyValue> range(KeyRange range, long atRevision) {
-    NavigableMap<Key, KeyHistory> part =
-        range.end().isEmpty()
-            ? keys.tailMap(range.start(), true)
-            : keys.subMap(range.start(), true, range.end(), false);
+
     var found = new ArrayList<KeyValue>();
-    for (KeyHistory history : part.values()) {
+    for (KeyHistory history : within(keys, range).values()) {
       var pair = history.at(atRevision);
       if (pair != null) {
         found.add(pair);
       }
     }
     return found;
+  }
+
+  static <V> NavigableMap<Key, V> within(NavigableMap<Key, V> byKey, KeyRange range) {
+    return range.end().isEmpty()
+        ? byKey.tailMap(range.start(), true)
+        : byKey.subMap(range.start(), true, range.end(), false);
   }
 
   /// The events of a revision, which must not be compacted.

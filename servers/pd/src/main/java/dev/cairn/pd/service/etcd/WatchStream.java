@@ -49,6 +49,7 @@ public final class WatchStream {
       Loop loop,
       Clock clock,
       RevisionedMap map,
+      EtcdQuota quota,
       LongSupplier published,
       ResponseHeader headerTemplate) {}
 
@@ -84,6 +85,9 @@ public final class WatchStream {
   public void close() {
     dependencies.loop.execute(() -> {
       closed = true;
+      watchers.values().forEach(watcher -> dependencies.quota.releaseWatch(watcher.bytes()));
+      watchers.clear();
+      roundRobin.clear();
       onClosed.accept(this);
     });
   }
@@ -154,6 +158,10 @@ public final class WatchStream {
     long published = dependencies.published.getAsLong();
     long from = request.getStartRevision() == 0 ? published + 1 : request.getStartRevision();
     var watcher = new Watcher(id, request, from);
+    if (!dependencies.quota.tryReserveWatch(watcher.bytes())) {
+      rejectCreate("PD's watches have reached their memory limit; cancel some, or retry later");
+      return;
+    }
     watchers.put(id, watcher);
     lastSentNanos.put(id, dependencies.clock.monotonicNanos());
     roundRobin.add(watcher);
@@ -187,6 +195,7 @@ public final class WatchStream {
   }
 
   private void removeWatcher(Watcher watcher) {
+    dependencies.quota.releaseWatch(watcher.bytes());
     watchers.remove(watcher.id);
     lastSentNanos.remove(watcher.id);
     roundRobin.remove(watcher);

@@ -17,6 +17,7 @@ final class Watcher {
   /// A page ends with the revision that reaches this size.
   private static final int PAGE_BYTES = 1 << 20;
 
+  private static final int OVERHEAD_BYTES = 400;
   private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
 
   final long id;
@@ -44,6 +45,11 @@ final class Watcher {
   static KeyRange rangeOf(WatchCreateRequest request) {
     var key = request.getKey().isEmpty() ? FIRST_KEY : request.getKey();
     return RevisionedMap.rangeOf(key, request.getRangeEnd());
+  }
+
+  /// The approximate memory use.
+  long bytes() {
+    return (long) OVERHEAD_BYTES + range.start().length() + range.end().length();
   }
 
   /// The first unread revision.

@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Resolves expired locks while the log backup's checkpoint lags.
+/// Resolves expired locks while the log backup's checkpoint lags, or a flush fails to advance it.
 ///
 /// A lock that a dead client left holds the checkpoint, and the checkpoint holds GC, which would
 /// otherwise resolve the lock. Live transactions are skipped. This runs whether PD or TiDB drives
@@ -33,9 +34,13 @@ public final class ExpiredLockResolver implements AutoCloseable {
   /// between scans, as a difference of timestamps.
   private static final long GRACE = Timestamps.ofMillis(Duration.ofSeconds(30).toMillis());
 
+  /// The last two after a flush without progress, for which a command may be waiting.
+  private static final long HELD_GRACE = Timestamps.ofMillis(Duration.ofSeconds(5).toMillis());
+
   private final Loops loops;
   private final LockResolverClient client;
   private final Supplier<Optional<LogTaskInfo>> task;
+  private final BooleanSupplier heldFlushes;
   private final LongSupplier timestamps;
   private final Consumer<Throwable> onFailure;
   private final AtomicBoolean busy = new AtomicBoolean();
@@ -45,20 +50,26 @@ public final class ExpiredLockResolver implements AutoCloseable {
   private @Nullable ResolveLocksTask scan;
   private long lastScanEndTs;
 
+  /// Whether a flush has made no progress since the last scan ended.
+  private boolean isHeld;
+
   /// Creates a resolver that is idle while there is no running task.
   ///
   /// @param task the log backup task; must not block
+  /// @param heldFlushes whether a store has flushed without progress since the last call
   /// @param timestamps allocates fresh timestamps
   /// @param onFailure called when no timestamp can be allocated
   public ExpiredLockResolver(
       Loops loops,
       LockResolverClient client,
       Supplier<Optional<LogTaskInfo>> task,
+      BooleanSupplier heldFlushes,
       LongSupplier timestamps,
       Consumer<Throwable> onFailure) {
     this.loops = loops;
     this.client = client;
     this.task = task;
+    this.heldFlushes = heldFlushes;
     this.timestamps = timestamps;
     this.onFailure = onFailure;
   }
@@ -75,16 +86,19 @@ public final class ExpiredLockResolver implements AutoCloseable {
     try {
       long now = timestamps.getAsLong();
       long interval = Timestamps.ofMillis(running.getFlushIntervalMs());
+      isHeld |= heldFlushes.getAsBoolean();
+      long grace = isHeld ? HELD_GRACE : GRACE;
       // The locks of damaged transactions cause no lag, but must be resolved after a repair.
-      if (now - running.getCheckpoint() <= interval + GRACE && damaged.isEmpty()) {
+      if (now - running.getCheckpoint() <= interval + GRACE && damaged.isEmpty() && !isHeld) {
         scan = null;
-      } else if (scan == null && now - lastScanEndTs >= GRACE) {
-        scan = new ResolveLocksTask(client, timestamps, now - GRACE, KeyRange.ALL, _ -> true);
+      } else if (scan == null && now - lastScanEndTs >= grace) {
+        scan = new ResolveLocksTask(client, timestamps, now - grace, KeyRange.ALL, _ -> true);
         damagedInScan.clear();
         scan.skipDamaged(damagedInScan::add);
       }
       if (scan != null && scan.run(REGIONS_PER_BATCH, () -> !closed)) {
         scan = null;
+        isHeld = false;
         publishDamaged();
         lastScanEndTs = timestamps.getAsLong();
       }

@@ -118,7 +118,7 @@ public final class GcWorker implements AutoCloseable {
     if (failedBatches % FAILED_BATCHES_PER_WARNING == 0) {
       log.atWarn()
           .addKeyValue("scope", scope.label())
-          .addKeyValue("key", round == null ? "" : round.nextKey().toString())
+          .addKeyValue("key", round == null ? "" : round.nextKey())
           .addKeyValue("reason", cause.getMessage())
           .log("GC is stalled and keeps retrying; old versions stay until the cause is fixed");
     }

@@ -3,8 +3,11 @@ package dev.cairn.pd.service.gc;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.net.txn.DamagedTxnException;
+import dev.cairn.net.txn.DecidedTxns;
 import dev.cairn.net.txn.LockInfos;
+import dev.cairn.net.txn.RequestSources;
 import dev.cairn.net.txn.TxnStatus;
 import dev.cairn.net.txn.TxnStatusResolver;
 import dev.cairn.pd.service.safepoint.GcScope;
@@ -13,6 +16,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -37,14 +41,19 @@ import org.jspecify.annotations.Nullable;
 final class ResolveLocksTask {
   private static final int SCAN_LOCK_LIMIT = 256;
 
+  /// A transaction with this many locks in one response is large.
+  private static final int LARGE_TXN_LOCKS = SCAN_LOCK_LIMIT / 8;
+
   private final LockResolverClient client;
   private final LongSupplier timestamps;
   private final long maxStartTs;
   private final KeyRange range;
   private final Predicate<ByteString> inScope;
+  private final DecidedTxns decidedTxns = new DecidedTxns();
   private Key nextKey;
   private boolean finished;
   private long resolvedUpTo;
+  private long gcSafePoint;
   private @Nullable LongConsumer damagedTxns;
 
   /// Creates a task for transactions with a start ts up to `maxStartTs`. It visits the Regions in
@@ -71,18 +80,27 @@ final class ResolveLocksTask {
       long maxStartTs,
       GcStateManager states,
       GcScope scope) {
-    return new ResolveLocksTask(
-        client,
-        timestamps,
-        maxStartTs,
-        scope.range(),
-        key -> states.scopeOfKey(key.toByteArray()).equals(scope));
+    var task =
+        new ResolveLocksTask(
+            client,
+            timestamps,
+            maxStartTs,
+            scope.range(),
+            key -> states.scopeOfKey(key.toByteArray()).equals(scope));
+    task.releasePessimisticLocksBefore(states.state(scope).gcSafePoint());
+    return task;
   }
 
   /// Lets the scan pass the transactions that a damaged record keeps locked, instead of failing at
   /// them. `sink` receives their start ts.
   void skipDamaged(LongConsumer sink) {
     damagedTxns = sink;
+  }
+
+  /// Also removes the pessimistic locks from before `safePoint`, whose transactions the stores no
+  /// longer let commit.
+  void releasePessimisticLocksBefore(long safePoint) {
+    gcSafePoint = safePoint;
   }
 
   /// Once the scan has finished, the timestamp up to which all locks are resolved. A live
@@ -111,21 +129,28 @@ final class ResolveLocksTask {
 
   private void resolveLocks(LockResolverClient.RegionLocation location) throws IOException {
     var from = ByteString.EMPTY;
+    long maxVersion = maxStartTs;
     int found;
     do {
       var request =
           ScanLockRequest.newBuilder()
-              .setMaxVersion(maxStartTs)
+              .setMaxVersion(maxVersion)
               .setStartKey(from)
               .setLimit(SCAN_LOCK_LIMIT)
               .build();
       var response = client.scanLock(location, request);
       throwOnError(response.hasError(), response.getError());
-      resolveLocks(
-          location,
+      var locks =
           response.getLocksList().stream()
               .flatMap(lock -> LockInfos.holders(lock).stream())
-              .toList());
+              .toList();
+      // The result cannot pass a live transaction, so the store may leave out its other locks.
+      for (long live : resolveLocks(location, locks)) {
+        if (locks.stream().filter(lock -> lock.getLockVersion() == live).count() >= LARGE_TXN_LOCKS
+            && Timestamps.isBefore(live - 1, maxVersion)) {
+          maxVersion = live - 1;
+        }
+      }
       found = response.getLocksCount();
       if (found > 0) {
         var last = Key.of(response.getLocks(found - 1).getKey().toByteArray());
@@ -134,42 +159,71 @@ final class ResolveLocksTask {
     } while (found == SCAN_LOCK_LIMIT);
   }
 
-  private void resolveLocks(LockResolverClient.RegionLocation location, List<LockInfo> locks)
+  /// Returns the start ts of the live transactions among the prewritten locks.
+  private List<Long> resolveLocks(LockResolverClient.RegionLocation location, List<LockInfo> locks)
       throws IOException {
     var decided = new ArrayList<TxnInfo>();
+    var liveTxns = new ArrayList<Long>();
     var checkedTxns = new HashSet<Long>();
+    var passedTxns = new TreeSet<Long>();
     for (var lock : locks) {
       if (!inScope.test(lock.getKey()) && !inScope.test(lock.getPrimaryLock())) {
         continue;
       }
-      // A pessimistic lock holds no data, so it does not affect reads of old versions.
-      if (LockInfos.isPessimistic(lock) || !checkedTxns.add(lock.getLockVersion())) {
+      if (LockInfos.isPessimistic(lock)) {
+        // It holds no data, so it does not affect reads of old versions.
+        if (Timestamps.isBefore(lock.getLockVersion(), gcSafePoint)) {
+          passedTxns.add(lock.getLockVersion());
+        }
         continue;
       }
-      long now = timestamps.getAsLong();
-      var resolver = new TxnStatusResolver<>(new TxnStatusRpcs(client), 0, now);
+      if (!checkedTxns.add(lock.getLockVersion())) {
+        continue;
+      }
       try {
-        // An unexpired transaction is left alone: its primary key may not be prewritten yet.
-        if (LockInfos.hasExpired(lock, now)
-            && resolver.resolve(lock) instanceof TxnStatus.Decided(long commitTs)) {
+        if (findStatus(lock) instanceof TxnStatus.Decided(long commitTs)) {
           decided.add(
               TxnInfo.newBuilder().setTxn(lock.getLockVersion()).setStatus(commitTs).build());
         } else {
           leave(lock.getLockVersion());
+          liveTxns.add(lock.getLockVersion());
         }
       } catch (DamagedTxnException e) {
         onDamaged(lock.getLockVersion(), e);
       }
     }
+    passedTxns.removeAll(checkedTxns);
     if (!decided.isEmpty()) {
-      removeLocks(location, decided);
+      removeLocks(location, decided, RequestSources.VERIFIED);
     }
+    if (!passedTxns.isEmpty()) {
+      // Not verified: the store checks any prewritten lock that they have.
+      var txns = passedTxns.stream().map(startTs -> TxnInfo.newBuilder().setTxn(startTs).build());
+      removeLocks(location, txns.toList(), "");
+    }
+    return liveTxns;
   }
 
-  private void removeLocks(LockResolverClient.RegionLocation location, List<TxnInfo> txns)
+  /// Rolls back only the transaction of an expired lock, since the primary key of another may not
+  /// be prewritten yet. That one is checked as of its start ts, when nothing had expired.
+  private TxnStatus findStatus(LockInfo lock) throws IOException {
+    var known = decidedTxns.get(lock);
+    if (known != null) {
+      return known;
+    }
+    long now = timestamps.getAsLong();
+    long checkTs = LockInfos.hasExpired(lock, now) ? now : lock.getLockVersion();
+    var status = new TxnStatusResolver<>(new TxnStatusRpcs(client), 0, checkTs).resolve(lock);
+    decidedTxns.add(lock, status, now);
+    return status;
+  }
+
+  private void removeLocks(
+      LockResolverClient.RegionLocation location, List<TxnInfo> txns, String source)
       throws IOException {
-    var response =
-        client.resolveLock(location, ResolveLockRequest.newBuilder().addAllTxnInfos(txns).build());
+    var request = ResolveLockRequest.newBuilder().addAllTxnInfos(txns);
+    request.getContextBuilder().setRequestSource(source);
+    var response = client.resolveLock(location, request.build());
     if (!response.getError().getCairnIsDamaged()) {
       throwOnError(response.hasError(), response.getError());
     } else if (txns.size() == 1) {
@@ -177,7 +231,7 @@ final class ResolveLocksTask {
     } else {
       // The error does not name the transaction.
       for (var txn : txns) {
-        removeLocks(location, List.of(txn));
+        removeLocks(location, List.of(txn), source);
       }
     }
   }

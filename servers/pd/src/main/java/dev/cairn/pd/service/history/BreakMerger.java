@@ -81,20 +81,11 @@ final class BreakMerger {
     return new HistoryBreak(
         one.id(),
         one.cause(),
-        span(one.range(), other.range()),
+        one.range().span(other.range()),
         Math.min(one.commitTs(), other.commitTs()),
         Math.max(one.endTs(), other.endTs()),
         Ending.MERGED,
         one.loggedBy());
-  }
-
-  /// The smallest range that contains both.
-  static KeyRange span(KeyRange one, KeyRange other) {
-    boolean endsLater =
-        one.end().isEmpty() || (!other.end().isEmpty() && one.end().compareTo(other.end()) > 0);
-    return new KeyRange(
-        one.start().compareTo(other.start()) < 0 ? one.start() : other.start(),
-        endsLater ? one.end() : other.end());
   }
 
   /// Rounds long bounds outwards, except those that a log backup may have to copy.

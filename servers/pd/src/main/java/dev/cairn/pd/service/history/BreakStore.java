@@ -123,7 +123,7 @@ public final class BreakStore {
             .filter(range -> open.stream().noneMatch(one -> one.range().contains(range)))
             .toList();
     if (added.size() > RECOVERED_RANGES_MAX) {
-      added = added.stream().reduce(BreakMerger::span).stream().toList();
+      added = added.stream().reduce(KeyRange::span).stream().toList();
     }
     replace(
         List.of(), added.stream().map(range -> newBreak(Cause.UNSAFE_RECOVERY, range)).toList());

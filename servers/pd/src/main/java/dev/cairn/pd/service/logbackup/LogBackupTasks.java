@@ -156,7 +156,7 @@ public final class LogBackupTasks {
 
   /// Whether [#heartbeat] may block for this report.
   public static boolean mayBlock(LogTaskHeartbeatRequest report) {
-    return report.getFatal() || report.getCheckpointsCount() > 0;
+    return report.getFatal() || report.getCheckpointsCount() > 0 || report.hasRawGap();
   }
 
   /// Whether the URL of `task` may hold a secret.
@@ -180,9 +180,29 @@ public final class LogBackupTasks {
         .map(task -> task.toBuilder().addAllDamagedTxns(damagedTxns).build());
   }
 
+  /// Whether a store has flushed since the last call without advancing its checkpoint, as when a
+  /// lock holds it. Never blocks.
+  public boolean takeHeldFlush() {
+    var found = current;
+    return found != null && found.progress().takeHeldFlush();
+  }
+
   /// Has the stores record the locks of these transactions as lost versions, and pass them.
   public void setDamagedTxns(Set<Long> startTimestamps) {
     damagedTxns = startTimestamps;
+  }
+
+  /// Forgets the gaps of raw data that have ended by `timestamp`.
+  public synchronized void forgetRawGapsUpTo(long timestamp) {
+    var found = current;
+    if (found == null) {
+      return;
+    }
+    var kept =
+        found.task().getRawGapsList().stream().filter(gap -> gap.getToTs() > timestamp).toList();
+    if (kept.size() < found.task().getRawGapsCount()) {
+      save(found.task().toBuilder().clearRawGaps().addAllRawGaps(kept).build(), found.progress());
+    }
   }
 
   /// Brings the GC barrier in line with the task. Call it periodically.
@@ -205,8 +225,16 @@ public final class LogBackupTasks {
       return;
     }
     long checkpoint = found.progress().advance(report.getCheckpointsList());
-    if (checkpoint > found.task().getCheckpoint()) {
-      save(found.task().toBuilder().setCheckpoint(checkpoint).build(), found.progress());
+    var task =
+        found.task().toBuilder()
+            .setCheckpoint(Math.max(checkpoint, found.task().getCheckpoint()))
+            .setHasRawData(found.task().getHasRawData() || report.getHasRawData());
+    if (report.hasRawGap()) {
+      task.clearRawGaps()
+          .addAllRawGaps(RawGapList.with(found.task().getRawGapsList(), report.getRawGap()));
+    }
+    if (!task.build().equals(found.task())) {
+      save(task.build(), found.progress());
       tick();
     }
     if (report.getFatal()) {

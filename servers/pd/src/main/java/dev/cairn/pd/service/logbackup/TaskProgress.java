@@ -23,6 +23,7 @@ final class TaskProgress {
   private final Clock clock;
   private final RangeMax<Long> ranges;
   private final Map<Long, Report> reports = new TreeMap<>();
+  private boolean hasHeldFlush;
 
   private record Report(
       long checkpoint, long receivedNanos, String error, boolean writing, String blocker) {}
@@ -64,6 +65,8 @@ final class TaskProgress {
             .mapToLong(LogRangeCheckpoint::getTs)
             .min()
             .orElse(previous == null ? 0 : previous.checkpoint());
+    hasHeldFlush |=
+        report.getCheckpointsCount() > 0 && previous != null && checkpoint <= previous.checkpoint();
     reports.put(
         report.getStoreId(),
         new Report(
@@ -72,6 +75,13 @@ final class TaskProgress {
             errorOf(report),
             report.getWriting(),
             bounded(report.getBlocker())));
+  }
+
+  /// See [LogBackupTasks#takeHeldFlush].
+  synchronized boolean takeHeldFlush() {
+    boolean wasHeld = hasHeldFlush;
+    hasHeldFlush = false;
+    return wasHeld;
   }
 
   synchronized void clearErrors() {

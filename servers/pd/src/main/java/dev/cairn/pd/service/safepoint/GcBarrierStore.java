@@ -30,6 +30,8 @@ final class GcBarrierStore {
   /// A stored expiry time that is off by more than this is written again.
   private static final long DRIFT_MILLIS_MAX = 100;
 
+  private static final int ID_LENGTH_MAX = 1024;
+
   private final MetaStore meta;
   private final Clock clock;
   private final MetaKeys.Gc keys;
@@ -71,6 +73,11 @@ final class GcBarrierStore {
   }
 
   GcBarrier put(String id, long timestamp, long ttlSeconds) {
+    if (id.length() > ID_LENGTH_MAX && !barriers.containsKey(id)) {
+      throw new IllegalArgumentException(
+          "the id of a GC barrier or service may have at most %d characters, not %d"
+              .formatted(ID_LENGTH_MAX, id.length()));
+    }
     long now = clock.wallMillis();
     var stored =
         withDeadline(id, timestamp, expiry(now, TimeUnit.SECONDS.toMillis(ttlSeconds)), now);

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.grpc.GrpcService;
 import dev.cairn.base.env.SystemEnv;
@@ -13,7 +15,10 @@ import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.recovery.RecoveryApi;
 import dev.cairn.net.tls.Tls;
 import dev.cairn.pd.api.tls.PdTls;
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.netty.NettyChannelBuilder;
@@ -34,6 +39,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import kvproto.pdpb.BatchScanRegionsRequest;
+import kvproto.pdpb.GetRegionByIDRequest;
 import kvproto.pdpb.GetRegionRequest;
 import kvproto.pdpb.GetRegionResponse;
 import kvproto.pdpb.KeyRange;
@@ -41,6 +47,7 @@ import kvproto.pdpb.PDGrpc;
 import kvproto.pdpb.PeerReport;
 import kvproto.pdpb.QueryRegionRequest;
 import kvproto.pdpb.QueryRegionResponse;
+import kvproto.pdpb.RegionResponse;
 import kvproto.pdpb.StoreHeartbeatRequest;
 import kvproto.pdpb.StoreHeartbeatResponse;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -58,15 +65,29 @@ final class RequestLimitsTest {
 
   private final Queue<StreamObserver<GetRegionResponse>> held = new ConcurrentLinkedQueue<>();
   private final AtomicInteger cancelledStreams = new AtomicInteger();
+  private final Queue<GetRegionByIDRequest> answered = new ConcurrentLinkedQueue<>();
   private final AtomicInteger queries = new AtomicInteger();
   private final ReconfigurableServer server = openServer();
   private final ManagedChannel channel =
-      NettyChannelBuilder.forAddress("127.0.0.1", server.portNumber()).usePlaintext().build();
+      NettyChannelBuilder.forAddress("127.0.0.1", server.portNumber())
+          .usePlaintext()
+          .maxInboundMessageSize(128 * MIB)
+          .build();
 
   private final class Service extends PDGrpc.PDImplBase {
     @Override
     public void getRegion(GetRegionRequest request, StreamObserver<GetRegionResponse> out) {
       respond(out, GetRegionResponse.getDefaultInstance());
+    }
+
+    /// Responds with a key of as many MiB as the id says.
+    @Override
+    public void getRegionByID(GetRegionByIDRequest request, StreamObserver<GetRegionResponse> out) {
+      var response = GetRegionResponse.newBuilder();
+      var key = Collections.nCopies((int) request.getRegionId(), zeros(MIB));
+      response.getRegionBuilder().setStartKey(ByteString.copyFrom(key));
+      answered.add(request);
+      respond(out, response.build());
     }
 
     /// Responds when the test says so.
@@ -87,6 +108,12 @@ final class RequestLimitsTest {
         @Override
         public void onNext(QueryRegionRequest request) {
           queries.incrementAndGet();
+          if (request.getNeedBuckets()) {
+            var region = RegionResponse.newBuilder();
+            region.getRegionBuilder().setStartKey(zeros(65 * MIB));
+            out.onNext(QueryRegionResponse.newBuilder().putRegionsById(1, region.build()).build());
+            return;
+          }
           out.onNext(
               QueryRegionResponse.newBuilder()
                   .addAllKeyIdMap(Collections.nCopies(10_000, -1L))
@@ -133,6 +160,9 @@ final class RequestLimitsTest {
         builder -> {
           limits.addGrpc(builder, GrpcService.builder().addService(new Service()), grpc -> grpc);
           builder.serviceUnder("/pd", length);
+          builder.service(
+              "/large",
+              (_, _) -> HttpResponse.of(HttpStatus.OK, MediaType.OCTET_STREAM, new byte[65 * MIB]));
         });
   }
 
@@ -248,6 +278,61 @@ final class RequestLimitsTest {
     assertThat(calls("identity").getRegion(lookup(1))).isNotNull();
     assertThat(queries.get()).isLessThan(requests / 2);
     for (int i = 0; i < requests; i++) {
+      assertThat(stream.read()).isNotNull();
+    }
+  }
+
+  private static GetRegionByIDRequest responseOf(int mebibytes) {
+    return GetRegionByIDRequest.newBuilder().setRegionId(mebibytes).build();
+  }
+
+  @Test
+  void aResponseAboveAQuarterOfTheHeapIsRefused()
+      throws StatusException, IOException, InterruptedException {
+    var refusal = "larger than PD's limit of 67108864 bytes";
+    assertTooLarge(() -> calls("identity").getRegionByID(responseOf(65)), refusal);
+    assertThat(post("/large", "text/plain", BodyPublishers.noBody()))
+        .startsWith("413")
+        .contains(refusal);
+    assertThat(calls("identity").getRegionByID(responseOf(1))).isNotNull();
+  }
+
+  @Test
+  void anUnreadResponseKeepsOutOnlyLargeOnesUntilItsCallEnds() throws StatusException {
+    var unread = channel.newCall(PDGrpc.getGetRegionByIDMethod(), CallOptions.DEFAULT);
+    unread.start(new ClientCall.Listener<>() {}, new Metadata());
+    unread.sendMessage(responseOf(63));
+    unread.halfClose();
+    await().atMost(TIMEOUT).until(() -> !answered.isEmpty());
+
+    assertThatThrownBy(() -> calls("identity").getRegionByID(responseOf(2)))
+        .hasMessageStartingWith("UNAVAILABLE")
+        .hasMessageContaining("unread responses");
+    assertThat(calls("identity").getRegion(lookup(1))).isNotNull();
+
+    unread.cancel("the client has gone", null);
+    await()
+        .atMost(TIMEOUT)
+        .ignoreExceptions()
+        .until(() -> calls("identity").getRegionByID(responseOf(2)) != null);
+  }
+
+  @Test
+  void aResponseThatIsTooLargeEndsItsStream() throws StatusException, InterruptedException {
+    var stream = calls("identity").queryRegion();
+    stream.write(QueryRegionRequest.getDefaultInstance());
+    assertThat(stream.read()).isNotNull();
+    stream.write(QueryRegionRequest.newBuilder().setNeedBuckets(true).build());
+    assertTooLarge(stream::read, "larger than PD's limit");
+    await().atMost(TIMEOUT).until(() -> cancelledStreams.get() == 1);
+  }
+
+  @Test
+  void aStreamMayRespondWithMoreThanTheQuotaOverTime()
+      throws StatusException, InterruptedException {
+    var stream = calls("identity").queryRegion();
+    for (int i = 0; i < 700; i++) {
+      stream.write(QueryRegionRequest.getDefaultInstance());
       assertThat(stream.read()).isNotNull();
     }
   }

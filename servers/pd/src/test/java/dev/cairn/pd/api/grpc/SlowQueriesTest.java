@@ -8,6 +8,7 @@ import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.testing.ManualClock;
+import dev.cairn.pd.api.admission.ResponseQuota;
 import dev.cairn.pd.api.admission.ShedQueries;
 import dev.cairn.pd.api.admission.SlowQueryExecutor;
 import io.grpc.stub.StreamObserver;
@@ -87,6 +88,7 @@ final class SlowQueriesTest {
     var dispatcher =
         new RpcDispatcher(0, () -> true, new PdService.Threads(pool, pool), events::add);
     var context = ServiceRequestContext.of(HttpRequest.of(HttpMethod.POST, "/"));
+    var _ = new ResponseQuota(256 << 20).attachTo(context);
     var out =
         new StreamObserver<String>() {
           @Override
@@ -105,7 +107,7 @@ final class SlowQueriesTest {
           }
         };
     try (var _ = context.push()) {
-      dispatcher.respondOnSlowQueryPool(RequestHeader.getDefaultInstance(), out, () -> response);
+      dispatcher.respondOnSlowQueryPool(RequestHeader.getDefaultInstance(), out, _ -> response);
     }
     return context;
   }

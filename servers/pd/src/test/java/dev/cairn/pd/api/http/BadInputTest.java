@@ -42,6 +42,20 @@ final class BadInputTest {
   }
 
   @Test
+  void anIdThatPdCannotStoreIsRefusedAndPdKeepsRunning() throws IOException, InterruptedException {
+    var refused =
+        cluster.send(
+            "POST", "/config/rule_group", "{\"id\": \"" + "g".repeat(70_000) + "\", \"index\": 1}");
+    assertThat(refused.statusCode()).isEqualTo(400);
+    assertThat(refused.body()).contains("too long", "65536");
+    assertThat(
+            cluster
+                .send("POST", "/config/rule_group", "{\"id\": \"g\", \"index\": 1}")
+                .statusCode())
+        .isEqualTo(200);
+  }
+
+  @Test
   void unknownStoreIsRejected() throws InterruptedException {
     var response = cluster.storeHeartbeat(9).getHeader().getError();
     assertThat(response.getMessage()).isEqualTo("store 9 not found");

@@ -63,6 +63,20 @@ final class PdCtlRoutesTest {
   }
 
   @Test
+  void maxReplicasIsRefusedWhileOtherRulesOverrideTheDefaultOne()
+      throws IOException, InterruptedException {
+    send(
+        "POST",
+        "/config/rule",
+        "{'group_id': 'pd', 'id': 'own', 'index': 1, 'override': true, 'start_key': '', 'end_key': '', 'role': 'voter', 'count': 3}");
+    var refused = cluster.send("POST", "/config?strict=true", "{\"max-replicas\": 5}");
+    send("DELETE", "/config/rule/pd/own", "");
+
+    assertThat(refused.body()).contains("max-replicas would have no effect");
+    send("POST", "/config", "{'max-replicas': 3}");
+  }
+
+  @Test
   void storesAreFoundByTheirLabels() throws IOException, InterruptedException {
     send("POST", "/store/1/label", "{'zone': 'east-1'}");
     send("POST", "/store/2/label", "{'zone': 'East-1', 'disk': 'hdd'}");

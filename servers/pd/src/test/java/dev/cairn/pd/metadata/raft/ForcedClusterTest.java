@@ -19,6 +19,7 @@ import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.kv.MetaNumberCodec;
 import dev.cairn.pd.metadata.member.Member;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
+import dev.cairn.pd.service.safepoint.GcStateManager;
 import dev.cairn.raft.membership.MembershipChange;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -101,6 +102,15 @@ final class ForcedClusterTest {
     assertThat(new EngineView(engine).range(MetaKeys.BREAKS, 10))
         .as("the member may have missed a break in history")
         .hasSize(1);
+  }
+
+  @Test
+  void gcAndReplicaSchedulingStopBecauseBarriersAndRulesMayBeLost() {
+    append(0, MetaBatchCodec.encode(new MetaBatch().put(MetaKeys.CLUSTER_ID, 7)));
+    force();
+    var meta = new EngineView(engine);
+    assertThat(meta.get(GcStateManager.globalBarrierKey("pd-recover"))).isNotNull();
+    assertThat(meta.get(MetaKeys.SCHEDULING_HELD)).isNotNull();
   }
 
   @Test

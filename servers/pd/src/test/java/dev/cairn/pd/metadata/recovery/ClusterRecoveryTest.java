@@ -3,6 +3,7 @@ package dev.cairn.pd.metadata.recovery;
 import static dev.cairn.pd.metadata.recovery.SurveyBuilder.CLUSTER;
 import static dev.cairn.pd.metadata.recovery.SurveyBuilder.region;
 import static dev.cairn.pd.metadata.recovery.SurveyBuilder.whole;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +12,8 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.engine.replicated.Epoch;
+import dev.cairn.net.access.BlockFile;
+import dev.cairn.net.placement.ClientBlocks;
 import dev.cairn.net.recovery.RecoveryApi.Poll;
 import dev.cairn.net.recovery.RecoveryRequest;
 import dev.cairn.net.recovery.RecoveryStatus;
@@ -21,6 +24,7 @@ import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.kv.MetaNumberCodec;
 import dev.cairn.pd.schedule.operator.Operator;
+import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import dev.cairn.pd.service.logbackup.BackupHistory;
 import dev.cairn.pd.service.logbackup.LogBackupTasks;
 import dev.cairn.pd.service.safepoint.GcBarrier;
@@ -32,6 +36,8 @@ import java.util.Map;
 import java.util.Set;
 import kvproto.cairnpb.LogTaskInfo;
 import kvproto.cairnpb.StartLogTaskRequest;
+import kvproto.keyspacepb.KeyspaceMeta;
+import kvproto.keyspacepb.KeyspaceState;
 import org.junit.jupiter.api.Test;
 
 final class ClusterRecoveryTest {
@@ -84,6 +90,30 @@ final class ClusterRecoveryTest {
   }
 
   @Test
+  void theBlocksAndKeyspaceStatesOfAnyStoreStay() {
+    var second = new SurveyBuilder(2, whole(2, 1, 2));
+    second.keyspaces = Set.of(7, 8);
+    second.blocks = new BlockFile.Contents(Set.of("reports"), Map.of(7, "'shop' is archived"));
+
+    var recovered = recovered(new SurveyBuilder(1, whole(2, 1, 2)), second);
+
+    assertThat(new KeyspaceManager(recovered.meta, recovered.clock).listFrom(7))
+        .map(KeyspaceMeta::getState)
+        .containsExactly(KeyspaceState.DISABLED, KeyspaceState.ENABLED);
+    var events = recovered.meta.range(MetaKeys.ETCD_EVENTS, Integer.MAX_VALUE);
+    assertThat(events)
+        .map(event -> new String(event.value(), ISO_8859_1))
+        .anyMatch(event -> event.contains(ClientBlocks.DIRECTORY + ClientBlocks.key("reports")));
+  }
+
+  @Test
+  void aRerunWithoutGoneStoresWaitsForThemAgain() {
+    pd.start(request(false, 0, Set.of(2L)));
+    pd.start(PLAIN);
+    assertWaits(pd.report(new SurveyBuilder(1, whole(2, 1, 2))), "stores 2 have not reported");
+  }
+
+  @Test
   void theOperatorsFiguresCountIfTheyAreHigher() {
     long timestamp = timestampIn(Duration.ofHours(1));
     pd.start(new RecoveryRequest(false, 0, HUGE_ID, timestamp, Set.of(), Map.of(), false, false));
@@ -116,8 +146,9 @@ final class ClusterRecoveryTest {
     pd.start(PLAIN);
     var region = whole(3, 1, 2, 3);
     assertWaits(pd.report(new SurveyBuilder(1, region)), "--gone-stores 2,3");
-    assertWaits(pd.start(request(false, 0, Set.of(1L, 2L))), "--gone-stores 3");
-    assertServes(pd.start(request(false, 0, Set.of(3L))));
+    assertWaits(pd.start(request(false, 0, Set.of(1L, 2L))), "--gone-stores 2,3");
+    assertWaits(pd.start(request(false, 0, Set.of(3L))), "stores 2 have not reported");
+    assertServes(pd.start(request(false, 0, Set.of(1L, 2L, 3L))));
     assertThat(List.of(1L, 2L, 3L)).filteredOn(pd.driver()::isPurged).containsExactly(2L, 3L);
   }
 
@@ -280,7 +311,8 @@ final class ClusterRecoveryTest {
     assertWaits(old.report(added), "stores 1 have not");
     var status = old.report(onlyStore());
     assertServes(status);
-    assertThat(status.held()).isFalse();
+    assertThat(status.held()).isTrue();
+    assertThat(old.gc().globalBarriers()).extracting(GcBarrier::id).contains(RecoveryHold.BARRIER);
     assertThat(old.nextId()).isGreaterThan(HUGE_ID);
     assertThat(old.nextTimestamp()).isGreaterThan(added.timestamp);
     assertThat(old.gc().state(GcScope.CLUSTER).gcSafePoint()).isEqualTo(900);

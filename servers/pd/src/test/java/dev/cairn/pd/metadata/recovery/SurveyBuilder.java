@@ -6,6 +6,7 @@ import dev.cairn.base.format.FormatLevel;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
+import dev.cairn.net.access.BlockFile;
 import dev.cairn.net.recovery.StoreSurvey;
 import dev.cairn.pd.cluster.MetapbCodec;
 import java.util.Arrays;
@@ -29,6 +30,7 @@ final class SurveyBuilder {
   int formatLevel = FormatLevel.SUPPORTED.number();
   List<Region> former = List.of();
   boolean running = true;
+  BlockFile.Contents blocks = BlockFile.Contents.NONE;
 
   SurveyBuilder(long store, Region... regions) {
     this.store = store;
@@ -61,7 +63,8 @@ final class SurveyBuilder {
         keyspaces,
         formatLevel,
         encode(regions),
-        encode(former));
+        encode(former),
+        blocks);
   }
 
   private static List<String> encode(List<Region> regions) {

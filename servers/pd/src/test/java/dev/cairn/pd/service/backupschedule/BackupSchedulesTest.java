@@ -330,4 +330,28 @@ final class BackupSchedulesTest {
     schedules.set(daily().setRetentionMs(30 * DAY.toMillis()).build());
     assertThat(send(1, 0).getHorizonTs()).isZero();
   }
+
+  @Test
+  void eachRunIsListedWithItsOutcomeAlsoAfterAFailover() {
+    report(grant(1), BackupRunReport.newBuilder().setFinished(true).setError("disk full"));
+    schedules.requestBackup();
+    grant(2);
+    clock.advance(BackupSchedules.LEASE);
+    succeed(grant(3));
+    schedules.requestBackup();
+    grant(1);
+    schedules.set(daily().setRateLimit(1).build());
+    grant(1);
+    failOver();
+
+    assertThat(schedules.runs())
+        .map(run -> run.getKind() + " " + run.getState() + " " + run.getFailure())
+        .containsExactly(
+            "scheduled backup FAILED disk full",
+            "scheduled backup FAILED store 2 did not finish the run",
+            "scheduled backup SUCCEEDED ",
+            "scheduled backup CANCELLED ",
+            "scheduled backup RUNNING ");
+    assertThat(schedules.runs().toString()).doesNotContain("hidden");
+  }
 }

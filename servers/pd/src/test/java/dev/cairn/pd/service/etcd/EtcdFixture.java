@@ -37,6 +37,8 @@ final class EtcdFixture {
   /// All keys.
   static final ByteString ALL = ByteString.copyFrom(new byte[1]);
 
+  static final int SPACE_BYTES = 32 << 20;
+
   final DelayedMetaStore meta = new DelayedMetaStore();
   final List<CairnException> failures = new ArrayList<>();
   private ManualLoop loop = new ManualLoop();
@@ -107,7 +109,8 @@ final class EtcdFixture {
           }
         };
     var header = ResponseHeader.newBuilder().setClusterId(1).setMemberId(2).setRaftTerm(3).build();
-    var around = new EtcdStore.Dependencies(loop.clock(), source, loop, header, () -> true);
+    var around =
+        new EtcdStore.Dependencies(loop.clock(), source, loop, header, () -> true, SPACE_BYTES);
     return new EtcdStore(meta, around, failures::add);
   }
 

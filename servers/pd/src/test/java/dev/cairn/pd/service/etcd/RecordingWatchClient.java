@@ -26,6 +26,11 @@ final class RecordingWatchClient implements WatchSink {
     story.loop().runReady();
   }
 
+  void disconnect() {
+    stream.close();
+    story.loop().runReady();
+  }
+
   void stopReading() {
     busy = true;
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.base.testing.ManualClock;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import kvproto.cairnpb.LogTaskInfo;
 import org.junit.jupiter.api.Test;
 
@@ -14,11 +15,13 @@ final class ExpiredLockResolverTest {
   private final FakeLockResolverClient cluster = new FakeLockResolverClient("m");
   private final LogTaskInfo.Builder task =
       LogTaskInfo.newBuilder().setCheckpoint(now()).setFlushIntervalMs(30_000);
+  private final AtomicBoolean hasHeldFlush = new AtomicBoolean();
   private final ExpiredLockResolver resolver =
       new ExpiredLockResolver(
           new InlineLoops(),
           cluster,
           () -> Optional.of(task.build()),
+          () -> hasHeldFlush.getAndSet(false),
           this::now,
           thrown -> {
             throw new AssertionError(thrown);
@@ -44,6 +47,17 @@ final class ExpiredLockResolverTest {
     assertThat(cluster.scans()).isZero();
     advanceSeconds(1);
     assertThat(cluster.locked()).containsExactly("b", "y");
+  }
+
+  @Test
+  void aFlushWithoutProgressStartsOneScanAtOnce() {
+    cluster.put("x", lock("a", now() + 1, 3_000));
+    advanceSeconds(5);
+    hasHeldFlush.set(true);
+    advanceSeconds(1);
+    assertThat(cluster.locked()).isEmpty();
+    advanceSeconds(40);
+    assertThat(cluster.scans()).isEqualTo(2);
   }
 
   @Test

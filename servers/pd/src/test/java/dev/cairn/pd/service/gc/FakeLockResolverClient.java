@@ -39,6 +39,8 @@ final class FakeLockResolverClient implements LockResolverClient {
   private final TreeSet<String> damaged = new TreeSet<>();
   private String silent = "";
   private int scans;
+  private int statusChecks;
+  private int resolutions;
 
   FakeLockResolverClient(String... borders) {
     var start = Key.EMPTY;
@@ -99,6 +101,14 @@ final class FakeLockResolverClient implements LockResolverClient {
     return scans;
   }
 
+  int statusChecks() {
+    return statusChecks;
+  }
+
+  int resolutions() {
+    return resolutions;
+  }
+
   @Override
   public RegionLocation locate(Key stored) throws IOException {
     var region = regions.floorEntry(stored).getValue();
@@ -126,6 +136,7 @@ final class FakeLockResolverClient implements LockResolverClient {
 
   @Override
   public CheckTxnStatusResponse check(RegionLocation place, CheckTxnStatusRequest request) {
+    statusChecks++;
     var key = request.getPrimaryKey().toStringUtf8();
     var lock = locks.get(key);
     var response = CheckTxnStatusResponse.newBuilder();
@@ -139,6 +150,9 @@ final class FakeLockResolverClient implements LockResolverClient {
         return response.setLockTtl(lock.getLockTtl()).setLockInfo(lock).build();
       }
       locks.remove(key);
+    } else if (!request.getRollbackIfNotExist() && !fates.containsKey(request.getLockTs())) {
+      response.getErrorBuilder().getTxnNotFoundBuilder().setStartTs(request.getLockTs());
+      return response.build();
     }
     return response.setCommitVersion(fates.computeIfAbsent(request.getLockTs(), _ -> 0L)).build();
   }
@@ -155,6 +169,7 @@ final class FakeLockResolverClient implements LockResolverClient {
 
   @Override
   public ResolveLockResponse resolveLock(RegionLocation place, ResolveLockRequest request) {
+    resolutions++;
     for (var key : damaged) {
       if (isIn(place, key)
           && locks.containsKey(key)

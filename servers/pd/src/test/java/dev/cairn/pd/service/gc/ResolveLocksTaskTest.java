@@ -55,6 +55,15 @@ final class ResolveLocksTaskTest {
   }
 
   @Test
+  void anUnexpiredLockIsResolvedOnlyIfItsTransactionHasFinished() throws IOException {
+    cluster.put("b", lock("committed", at(500), 999_999_000));
+    cluster.decide(at(500), at(600));
+    cluster.put("c", lock("not prewritten", at(700), 999_999_000));
+    assertThat(resolveLocks(900_000).resolvedUpTo()).isEqualTo(at(700) - 1);
+    assertThat(cluster.resolved()).containsExactly("b@" + at(600));
+  }
+
+  @Test
   void transactionsThatBeganLaterAreLeftAlone() throws IOException {
     cluster.put("a", lock("a", at(900_001), 0));
     assertThat(resolveLocks(900_000).resolvedUpTo()).isEqualTo(at(900_000));
@@ -95,6 +104,17 @@ final class ResolveLocksTaskTest {
   }
 
   @Test
+  void pessimisticLocksThatGcHasPassedAreRemoved() throws IOException {
+    cluster.put("a", lock("a", at(500), 999_999_000).setLockType(Op.PessimisticLock));
+    cluster.put("b", lock("b", at(600), 999_999_000).setLockType(Op.PessimisticLock));
+    var task =
+        new ResolveLocksTask(cluster, () -> at(1_000_000), at(900_000), KeyRange.ALL, _ -> true);
+    task.releasePessimisticLocksBefore(at(600));
+    assertThat(task.run(100, () -> true)).isTrue();
+    assertThat(cluster.locked()).containsExactly("b");
+  }
+
+  @Test
   void aPrewrittenHolderOfASharedLockHoldsBackTheSafePoint() throws IOException {
     cluster.put("b", lock("b", at(600), 999_999_000));
     var oldest = lock("a", at(500), 999_999_000).setLockType(Op.PessimisticLock).build();
@@ -116,6 +136,31 @@ final class ResolveLocksTaskTest {
     }
     assertThat(resolveLocks(900_000).resolvedUpTo()).isEqualTo(at(1) - 1);
     assertThat(cluster.locked()).hasSize(600);
+  }
+
+  @Test
+  void aDeadTransactionCostsOneStatusCheckAndOneResolutionPerRegion() throws IOException {
+    for (int i = 0; i < 3_000; i++) {
+      cluster.put("bkx".charAt(i % 3) + "" + i, lock("a", at(500), TTL));
+    }
+    cluster.decide(at(500), at(600));
+    resolveLocks(900_000);
+    assertThat(cluster.locked()).isEmpty();
+    assertThat(cluster.statusChecks()).isEqualTo(1);
+    assertThat(cluster.resolutions()).isEqualTo(3);
+  }
+
+  @Test
+  void theLocksOfALargeLiveTransactionAreSkippedButNotOlderOnesBehindThem() throws IOException {
+    cluster.put("a", lock("a", at(500), 999_999_000));
+    for (int i = 0; i < 3_000; i++) {
+      cluster.put("b" + i, lock("a", at(500), TTL));
+    }
+    cluster.put("c", lock("dead", at(400), TTL));
+    cluster.put("x", lock("dead", at(600), TTL));
+    assertThat(resolveLocks(900_000).resolvedUpTo()).isEqualTo(at(500) - 1);
+    assertThat(cluster.resolved()).containsExactly("c@0", "x@0");
+    assertThat(cluster.scans()).isEqualTo(4);
   }
 
   @Test

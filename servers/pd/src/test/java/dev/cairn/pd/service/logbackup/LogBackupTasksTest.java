@@ -79,6 +79,18 @@ final class LogBackupTasksTest {
   }
 
   @Test
+  void aFlushThatDoesNotAdvanceItsStoreIsReportedOnce() {
+    tasks.start(request().build());
+    send(flushed(1, "", "", 200));
+    send(flushed(1, "", "", 300));
+    send(report(1));
+    assertThat(tasks.takeHeldFlush()).isFalse();
+    send(flushed(1, "", "", 300));
+    assertThat(tasks.takeHeldFlush()).isTrue();
+    assertThat(tasks.takeHeldFlush()).isFalse();
+  }
+
+  @Test
   void anInvalidStartLeavesNoTaskAndNoBarrier() {
     gc.update(
         GcScope.CLUSTER, points -> points.finishClientRound(points.requestGcSafePoint(START - 10)));

@@ -12,7 +12,6 @@ import dev.cairn.backup.log.LogBackupLimits;
 import dev.cairn.backup.log.LogBackupWorker;
 import dev.cairn.backup.log.RangeDeletionGuard;
 import dev.cairn.backup.storage.OutageWait;
-import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.error.Invariant;
 import dev.cairn.base.history.HistoryBreak;
 import dev.cairn.engine.replicated.GcSafePoints;
@@ -50,11 +49,13 @@ public final class BackupExtension implements StoreExtension {
 
   private final StoreContext context;
   private final Supplier<LogBackupLimits> limits;
+  private final PlaintextPolicy policy;
   private final RangeDeletionGuard guard;
   private final RestoreLatches latches;
   private final BackupService fullBackup;
   private final LogBackupService logBackup = new LogBackupService();
   private final RestoreService restore;
+  private final RawUndoService undo;
   private volatile @Nullable Started started;
 
   private record Started(RunningStore running, LogBackupWorker logWorker) {}
@@ -68,14 +69,16 @@ public final class BackupExtension implements StoreExtension {
     }
     this.context = context;
     this.limits = limits;
+    this.policy = new PlaintextPolicy(context.settings());
     this.guard = new RangeDeletionGuard(recording);
     this.latches = new RestoreLatches(guard);
+    this.undo = new RawUndoService(context, paths, latches);
     this.fullBackup = openFullBackup();
     this.restore =
         new RestoreService(
             latches,
             paths.guard(),
-            paths.reads().quota(),
+            paths.reads().memory(),
             paths.reads().diskPool(),
             context.rawRules(),
             this::syncSafePoints,
@@ -105,7 +108,7 @@ public final class BackupExtension implements StoreExtension {
     var brParser =
         new BrRequestParser(context.format(), context.rawRules().clock(), this::breaksAfter);
     return new BackupService(
-        context.gate(), context.clusterId(), worker, context.env(), brParser, scratch);
+        context.gate(), context.clusterId(), worker, context.env(), brParser, scratch, policy);
   }
 
   private CompletableFuture<List<HistoryBreak>> breaksAfter(long timestamp) {
@@ -134,7 +137,8 @@ public final class BackupExtension implements StoreExtension {
         fullBackup,
         logBackup,
         restore,
-        new BackupStorageService(context.clusterId(), context.unwatchedEnv()));
+        undo,
+        new BackupStorageService(context.clusterId(), context.unwatchedEnv(), policy));
   }
 
   @Override
@@ -156,7 +160,7 @@ public final class BackupExtension implements StoreExtension {
                 context.txn().memoryLocks(),
                 context.format(),
                 new PdLogTaskGateway(running.pd(), logBackup.token(), claims),
-                storage -> Storages.open(storage, context.env(), OutageWait.NONE),
+                storage -> policy.open(storage, context.env(), OutageWait.NONE),
                 context.env(),
                 limits,
                 context.onFatal()));

@@ -7,7 +7,6 @@ import dev.cairn.backup.full.SstScratch;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.OutageWait;
 import dev.cairn.backup.storage.StorageException;
-import dev.cairn.backup.storage.Storages;
 import dev.cairn.backup.storage.StreamingStorage;
 import dev.cairn.base.env.Env;
 import dev.cairn.engine.replicated.RegionError;
@@ -37,6 +36,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
   private final Env env;
   private final BrRequestParser brParser;
   private final SstScratch scratch;
+  private final PlaintextPolicy policy;
 
   /// The caller keeps ownership of `worker`.
   BackupService(
@@ -45,13 +45,15 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
       FullBackupWorker worker,
       Env env,
       BrRequestParser brParser,
-      SstScratch scratch) {
+      SstScratch scratch,
+      PlaintextPolicy policy) {
     this.gate = gate;
     this.clusterId = clusterId;
     this.worker = worker;
     this.env = env;
     this.brParser = brParser;
     this.scratch = scratch;
+    this.policy = policy;
   }
 
   @Override
@@ -84,7 +86,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
     Function<OutageWait, ExternalStorage> storage =
         wait ->
             ProgressFile.openShared(
-                () -> Storages.open(parsed.storage(), env, wait), request.getCairn().getRun());
+                () -> policy.open(parsed.storage(), env, wait), request.getCairn().getRun());
     var responder =
         new BackupResponder(
             out,
@@ -101,6 +103,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
     BrRequestParser.Parsed parsed;
     try {
       parsed = brParser.parse(request);
+      policy.check(request.getStorageBackend(), parsed.sst().cipher());
     } catch (IllegalArgumentException | StorageException e) {
       respondOnce(out, BrResponder.failure(String.valueOf(e.getMessage())));
       return;

@@ -4,7 +4,6 @@ import dev.cairn.backup.schedule.StorageProbe;
 import dev.cairn.backup.storage.OutageWait;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.StorageException;
-import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.error.CairnException;
 import io.grpc.stub.StreamObserver;
@@ -21,11 +20,13 @@ final class BackupStorageService extends BackupStorageGrpc.BackupStorageImplBase
 
   private final long clusterId;
   private final Env env;
+  private final PlaintextPolicy policy;
   private final Semaphore slots = new Semaphore(PROBES_MAX);
 
-  BackupStorageService(long clusterId, Env env) {
+  BackupStorageService(long clusterId, Env env, PlaintextPolicy policy) {
     this.clusterId = clusterId;
     this.env = env;
+    this.policy = policy;
   }
 
   @Override
@@ -42,7 +43,7 @@ final class BackupStorageService extends BackupStorageGrpc.BackupStorageImplBase
   private void probe(ProbeStorageRequest request, StreamObserver<ProbeStorageResponse> out) {
     var error = "the test failed unexpectedly; see the store's log";
     var config = new StorageConfig(request.getStorageUrl(), request.getKeyFile());
-    try (var storage = Storages.open(config, env, OutageWait.NONE)) {
+    try (var storage = policy.open(config, env, OutageWait.NONE)) {
       var probe = new StorageProbe(storage, request.getProbeId());
       request.getStoreIdsList().forEach(store -> step(probe, request.getStep(), store));
       error = "";

@@ -85,7 +85,11 @@ public final class PdLogTaskGateway implements LogTaskGateway {
             .setError(report.error())
             .setFatal(report.fatal())
             .setWriting(report.writing())
-            .setBlocker(report.blocker());
+            .setBlocker(report.blocker())
+            .setHasRawData(report.raw().hasRawData());
+    if (report.raw().hasGap()) {
+      request.getRawGapBuilder().setFromTs(report.raw().fromTs()).setToTs(report.raw().toTs());
+    }
     for (var checkpoint : report.checkpoints()) {
       request.addCheckpoints(
           LogRangeCheckpoint.newBuilder()

@@ -10,8 +10,8 @@ import dev.cairn.engine.Cursor;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.engine.replicated.RequestMemory;
 import dev.cairn.mvcc.record.PairClassifier;
-import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.RegionRequests;
 import dev.cairn.server.handler.ResponseCallback;
@@ -39,7 +39,7 @@ record RestoreChecksum(ReadExecutor reads, RawFormat format) {
       callback.send(failure("the start key is greater than the end key"));
     } else {
       var page = new Page(request, family, new KeyRange(start, end), format);
-      reads.read(request.getContext(), request.getSerializedSize(), page, callback);
+      reads.read(request.getContext(), page, callback);
     }
   }
 
@@ -56,7 +56,7 @@ record RestoreChecksum(ReadExecutor reads, RawFormat format) {
     }
 
     @Override
-    public RestoreChecksumResponse read(RegionView view, MemoryPermit permit) {
+    public RestoreChecksumResponse read(RegionView view, RequestMemory memory) {
       var outside = RegionRequests.checkKeyInRegion(view.region(), range.start().bytes());
       if (outside != null) {
         return regionErrorResponse(outside);
@@ -67,6 +67,7 @@ record RestoreChecksum(ReadExecutor reads, RawFormat format) {
         inRegion = new KeyRange(range.start(), view.region().range().end());
         response.setNextKey(ByteString.copyFrom(inRegion.end().bytes()));
       }
+      memory.stream();
       try (var snapshot = view.snapshot()) {
         snapshot.prepareBulkScan();
         try (var cursor = snapshot.cursor(family, inRegion)) {

@@ -14,21 +14,26 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/// Keeps other writes away from raw keys while a restore checks and writes them. Raw writes take no
-/// latches of their own, and an ingest cannot be conditional.
+/// Keeps other writes away from raw keys while a restore or an undo checks and writes them. Raw
+/// writes take no latches of their own, and an ingest cannot be conditional.
 ///
 /// Each side first registers and then looks for the other, so at least one of them backs off.
 /// Thread-safe; never blocks.
 final class RestoreLatches implements ForwardingKv {
   static final RegionError BUSY =
-      new RegionError.ServerBusy("a restore and a client are writing the same key", 50);
+      new RegionError.ServerBusy("a client writes the same key as a restore or an undo", 50);
 
   /// A large table keeps the writing threads apart.
   private static final int RUNNING_WRITES_EXPECTED = 4096;
 
   private final ReplicatedKv kv;
-  private final List<RestoredRawPairs> latched = new CopyOnWriteArrayList<>();
+  private final List<Latch> latched = new CopyOnWriteArrayList<>();
   private final Set<RunningWrite> running = ConcurrentHashMap.newKeySet(RUNNING_WRITES_EXPECTED);
+
+  /// The keys of one request. They must not change once it is acquired.
+  interface Latch {
+    boolean isWrittenBy(List<? extends Mutation> mutations);
+  }
 
   RestoreLatches(ReplicatedKv kv) {
     this.kv = kv;
@@ -39,13 +44,13 @@ final class RestoreLatches implements ForwardingKv {
     return kv;
   }
 
-  /// For the restore's own writes.
+  /// For the writes that hold a latch.
   ReplicatedKv unlatched() {
     return kv;
   }
 
-  /// Returns false if a running write puts one of the keys.
-  boolean tryAcquire(RestoredRawPairs pairs) {
+  /// Returns false if a running write changes one of the keys.
+  boolean tryAcquire(Latch pairs) {
     latched.add(pairs);
     if (running.stream().anyMatch(write -> pairs.isWrittenBy(write.mutations))) {
       release(pairs);
@@ -54,7 +59,7 @@ final class RestoreLatches implements ForwardingKv {
     return true;
   }
 
-  void release(RestoredRawPairs pairs) {
+  void release(Latch pairs) {
     latched.remove(pairs);
   }
 

@@ -3,7 +3,7 @@ package dev.cairn.server.feature.backup;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.env.QueueLoad;
 import dev.cairn.engine.replicated.GcSafePoints;
-import dev.cairn.server.admission.MemoryQuota;
+import dev.cairn.server.admission.MemoryAdmission;
 import dev.cairn.server.grpc.NetworkMemory;
 import dev.cairn.server.handler.BulkWrites;
 import dev.cairn.server.handler.ReadExecutor;
@@ -43,14 +43,14 @@ final class RestoreService extends RestoreGrpc.RestoreImplBase {
   RestoreService(
       RestoreLatches kv,
       WriteGuard guard,
-      MemoryQuota quota,
+      MemoryAdmission memory,
       Loops.Pool pool,
       RawRules rules,
       Supplier<CompletableFuture<GcSafePoints>> safePoints,
       Consumer<RuntimeException> onUnexpected) {
     var clock = rules.clock();
-    var reads = new ReadExecutor(kv, pool, pool, new QueueLoad(clock, 1), quota, clock);
-    this.write = new RestoreWrite(kv, quota, pool, rules.format(), rules.keyBytesMax());
+    var reads = new ReadExecutor(kv, pool, pool, new QueueLoad(clock, 1), memory, clock);
+    this.write = new RestoreWrite(kv, memory.requests(), pool, rules.format(), rules.keyBytesMax());
     this.checksum = new RestoreChecksum(reads, rules.format());
     this.guard = guard;
     this.safePoints = safePoints;

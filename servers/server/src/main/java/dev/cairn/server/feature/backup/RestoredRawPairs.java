@@ -13,7 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The raw pairs of one request of a restore. Immutable.
-final class RestoredRawPairs {
+final class RestoredRawPairs implements RestoreLatches.Latch {
   private static final Comparator<Mutation.Put> ORDER =
       Comparator.comparing(Mutation.Put::family)
           .thenComparing(Mutation.Put::key, Arrays::compareUnsigned);
@@ -25,7 +25,8 @@ final class RestoredRawPairs {
   }
 
   /// Whether one of the mutations puts one of its keys.
-  boolean isWrittenBy(List<? extends Mutation> mutations) {
+  @Override
+  public boolean isWrittenBy(List<? extends Mutation> mutations) {
     for (var mutation : mutations) {
       if (mutation instanceof Mutation.Put put
           && Collections.binarySearch(pairs, put, ORDER) >= 0) {

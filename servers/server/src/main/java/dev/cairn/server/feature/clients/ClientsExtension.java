@@ -1,18 +1,24 @@
 package dev.cairn.server.feature.clients;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.cairn.base.env.Periodic;
-import dev.cairn.net.placement.ClientBlocks;
+import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.net.access.BlockFile;
+import dev.cairn.net.placement.PdClient;
 import dev.cairn.server.extension.RequestPaths;
 import dev.cairn.server.extension.RunningStore;
 import dev.cairn.server.extension.StoreContext;
 import dev.cairn.server.extension.StoreExtension;
+import dev.cairn.server.grpc.CallerNames;
 import dev.cairn.server.handler.ClientObserver;
 import dev.cairn.server.handler.Rpc;
 import io.grpc.BindableService;
+import io.grpc.ServerInterceptor;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import kvproto.cairnpb.ClientReport;
 import kvproto.cairnpb.DeadlockRecord;
@@ -20,7 +26,8 @@ import kvproto.cairnpb.HeldLock;
 import kvproto.pdpb.StoreStats;
 import org.jspecify.annotations.Nullable;
 
-/// Reports the store's busiest clients and oldest locks to PD, and refuses blocked clients.
+/// Reports the store's busiest clients and oldest locks to PD, and refuses blocked clients and
+/// keyspaces that are not enabled.
 public final class ClientsExtension implements StoreExtension, ClientObserver {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final double MILLIS_PER_SECOND = 1e3;
@@ -30,7 +37,8 @@ public final class ClientsExtension implements StoreExtension, ClientObserver {
   private final ClientLoads loads;
   private final HeldLocks locks;
   private final AbortedTransactions aborted = new AbortedTransactions();
-  private final BlockedClients blocked = new BlockedClients();
+  private final BlockFollower blocks;
+  private final BlockInterceptor interceptor;
   private final StoreClientsService service;
   private volatile ClientReport report = ClientReport.getDefaultInstance();
 
@@ -39,12 +47,27 @@ public final class ClientsExtension implements StoreExtension, ClientObserver {
     this.redactsKeys = redactsKeys;
     this.loads = new ClientLoads(context.env().clock());
     this.locks = new HeldLocks(context.env().clock());
-    this.service = new StoreClientsService(context, aborted, blocked, this::isActive);
+    this.interceptor =
+        new BlockInterceptor(this::blocks, context.format() == RawFormat.V2, this::regionStart);
+    var file = BlockFile.in(context.env().disk(), context.dataDir());
+    this.blocks = new BlockFollower(file, interceptor::checkStreams);
+    this.service = new StoreClientsService(context, aborted, blocks, this::isActive);
     GaugeWithCallback.builder()
         .name("cairn_lock_blocking_seconds")
         .help("The longest time for which a transaction's lock has been blocking others")
         .callback(gauge -> gauge.call(longestBlockingMillis() / MILLIS_PER_SECOND))
         .register(context.metrics());
+  }
+
+  private Blocks blocks() {
+    return blocks.current();
+  }
+
+  private ByteString regionStart(long region) {
+    return Optional.ofNullable(context.gate().store())
+        .flatMap(store -> store.leaderRegion(region))
+        .map(view -> ByteString.copyFrom(view.region().range().start().bytes()))
+        .orElse(ByteString.EMPTY);
   }
 
   private long longestBlockingMillis() {
@@ -68,8 +91,14 @@ public final class ClientsExtension implements StoreExtension, ClientObserver {
   }
 
   @Override
+  public List<ServerInterceptor> interceptors() {
+    return List.of(interceptor);
+  }
+
+  /// Blocks until the first call to PD has ended.
+  @Override
   public void start(RunningStore running) {
-    // The loop reads locks from the disk.
+    // The loop reads locks from the disk, and saves the blocks.
     var loop =
         context
             .unwatchedEnv()
@@ -79,12 +108,11 @@ public final class ClientsExtension implements StoreExtension, ClientObserver {
     var parts =
         new StoreClientsService.Started(
             new LeaderLocks(running.store(), context.txn().transactions().pessimisticLocks()),
-            new ClientBlocks(running.pd()),
+            running.pd(),
             loop);
     service.attach(parts);
     Periodic.runLater(loop, INTERVAL, () -> updateReport(parts));
-    // While PD cannot be reached, the last blocks stay in force.
-    var _ = Periodic.poll(loop, INTERVAL, () -> blocked.refresh(parts.blocks()::list));
+    var _ = PdClient.await(Periodic.poll(loop, INTERVAL, () -> blocks.refresh(running.pd(), loop)));
   }
 
   private void updateReport(StoreClientsService.Started parts) {
@@ -108,7 +136,18 @@ public final class ClientsExtension implements StoreExtension, ClientObserver {
 
   @Override
   public @Nullable String refusal(String client, Rpc<?, ?, ?> rpc, Message request) {
-    return blocked.refusal(client, rpc, request);
+    var current = blocks();
+    if (current.isEmpty() || Blocks.passes(rpc, request)) {
+      return null;
+    }
+    var reason = current.ofClient(client);
+    if (reason == null
+        && context.format() == RawFormat.V2
+        && !current.keyspaces().isEmpty()
+        && !CallerNames.ignoresKeyspaceStates()) {
+      reason = current.ofKeys(rpc, request);
+    }
+    return reason == null ? null : "the request had no effect, because " + reason;
   }
 
   @Override

@@ -3,12 +3,13 @@ package dev.cairn.server.feature.clients;
 import dev.cairn.base.env.Loop;
 import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.net.placement.ClientBlocks;
+import dev.cairn.net.placement.PdClient;
 import dev.cairn.server.extension.StoreContext;
 import dev.cairn.server.grpc.CallerNames;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.io.UncheckedIOException;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import kvproto.cairnpb.PrepareAbortRequest;
@@ -26,23 +27,23 @@ final class StoreClientsService extends StoreClientsGrpc.StoreClientsImplBase {
 
   private final StoreContext context;
   private final AbortedTransactions aborted;
-  private final BlockedClients blocked;
+  private final BlockFollower blocks;
   private final Predicate<String> isActive;
   private volatile @Nullable Started started;
 
   /// What exists once the store has started.
   ///
   /// @param loop may block
-  record Started(LeaderLocks locks, ClientBlocks blocks, Loop loop) {}
+  record Started(LeaderLocks locks, PdClient pd, Loop loop) {}
 
   StoreClientsService(
       StoreContext context,
       AbortedTransactions aborted,
-      BlockedClients blocked,
+      BlockFollower blocks,
       Predicate<String> isActive) {
     this.context = context;
     this.aborted = aborted;
-    this.blocked = blocked;
+    this.blocks = blocks;
     this.isActive = isActive;
   }
 
@@ -81,20 +82,29 @@ final class StoreClientsService extends StoreClientsGrpc.StoreClientsImplBase {
     var auditor = auditor();
     var client = request.getClient();
     var _ =
-        blocked
-            .refresh(parts.blocks::list)
+        blocks
+            .refresh(parts.pd, parts.loop)
             .whenComplete((_, failure) -> {
               if (failure != null) {
-                fail(out, Status.UNAVAILABLE, "it cannot read the blocked clients from PD");
+                var reason =
+                    failure.getCause() instanceof UncheckedIOException unsaved
+                        ? "it " + unsaved.getMessage() + ": " + unsaved.getCause()
+                        : "it cannot read the blocks from PD";
+                fail(out, Status.UNAVAILABLE, reason);
                 return;
               }
-              boolean isBlocked = blocked.contains(client);
-              auditor.accept(isBlocked ? "block client" : "unblock client", client);
+              var current = blocks.current();
+              boolean isBlocked = current.clients().contains(client);
+              if (!request.hasKeyspaceId()) {
+                auditor.accept(isBlocked ? "block client" : "unblock client", client);
+              }
               respond(
                   out,
                   SyncBlocksResponse.newBuilder()
                       .setIsBlocked(isBlocked)
                       .setIsActive(isActive.test(client))
+                      .setIsKeyspaceRefused(
+                          current.keyspaces().containsKey(request.getKeyspaceId()))
                       .build());
             });
   }

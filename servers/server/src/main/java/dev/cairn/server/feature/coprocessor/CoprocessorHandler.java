@@ -61,10 +61,10 @@ final class CoprocessorHandler extends NamedHandler<Request, Response> {
         .readExecutor()
         .begin(
             request.getContext(),
-            request.getSerializedSize(),
             new Target(query),
+            /* checkStop= */ () -> {},
             callback,
-            (view, permit) -> new CoprocessorRun(services, query, view, permit, callback).run());
+            (view, memory, done) -> new CoprocessorRun(services, query, view, memory, done).run());
   }
 
   private record Target(CoprocessorQuery query) implements ReadExecutor.ReadTarget<Response> {

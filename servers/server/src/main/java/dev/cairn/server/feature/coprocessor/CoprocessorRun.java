@@ -15,10 +15,11 @@ import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.Snapshot;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.engine.replicated.RequestMemory;
+import dev.cairn.engine.replicated.RequestRefusedException;
 import dev.cairn.mvcc.command.SafePointCheck;
 import dev.cairn.mvcc.read.MvccReadOptions;
 import dev.cairn.mvcc.record.RecordException;
-import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.ResponseCallback;
@@ -50,7 +51,6 @@ final class CoprocessorRun {
   private final ReadExecutor executor;
   private final CoprocessorQuery query;
   private final RegionView view;
-  private final MemoryPermit permit;
   private final CoprocessorMemory memory;
   private final ResponseCallback<Response> callback;
   private final MvccReadOptions options;
@@ -78,19 +78,17 @@ final class CoprocessorRun {
     }
   }
 
-  /// Takes ownership of `permit`.
   CoprocessorRun(
       Services services,
       CoprocessorQuery query,
       RegionView view,
-      MemoryPermit permit,
+      RequestMemory requestMemory,
       ResponseCallback<Response> callback) {
     this.services = services;
     this.executor = services.reads().readExecutor();
     this.query = query;
     this.view = view;
-    this.permit = permit;
-    this.memory = new CoprocessorMemory(executor.quota(), permit, services.requestBytesMax());
+    this.memory = new CoprocessorMemory(requestMemory, services.requestBytesMax());
     this.callback = callback;
     this.options =
         TxnReadContext.readOptions(query.request().getContext(), query.request().getStartTs());
@@ -137,8 +135,8 @@ final class CoprocessorRun {
       return CoprocessorResponses.error(unreadable.getMessage() + RecordException.ADVICE);
     } catch (RequestException | SqlException refused) {
       return CoprocessorResponses.error(String.valueOf(refused.getMessage()));
-    } catch (CoprocessorMemory.QuotaExhaustedException _) {
-      return CoprocessorResponses.regionError(permit.busyError());
+    } catch (RequestRefusedException refused) {
+      return CoprocessorResponses.regionError(refused.error());
     } catch (CorruptDataException corrupt) {
       return CoprocessorResponses.regionError(RegionError.ServerBusy.of(corrupt));
     } catch (CairnException engineFailure) {
@@ -242,6 +240,5 @@ final class CoprocessorRun {
     if (snapshot != null) {
       snapshot.close();
     }
-    permit.close();
   }
 }

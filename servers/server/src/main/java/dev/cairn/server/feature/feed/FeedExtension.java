@@ -1,14 +1,20 @@
 package dev.cairn.server.feature.feed;
 
+import com.google.protobuf.ByteString;
+import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.cdc.FeedEnd;
 import dev.cairn.cdc.FeedStats;
 import dev.cairn.cdc.FeedWorker;
 import dev.cairn.net.access.Permission;
 import dev.cairn.net.access.PermissionTable;
 import dev.cairn.net.placement.BreakClient;
 import dev.cairn.net.placement.FeedTotals;
+import dev.cairn.server.extension.RequestPaths;
 import dev.cairn.server.extension.RunningStore;
 import dev.cairn.server.extension.StoreContext;
 import dev.cairn.server.extension.StoreExtension;
+import dev.cairn.server.handler.WriteGuard;
+import dev.cairn.server.handler.WrittenKeys;
 import io.grpc.BindableService;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
@@ -20,18 +26,20 @@ import org.jspecify.annotations.Nullable;
 /// Runs a store's change feed worker, and connects it to its gRPC service, the metrics and PD.
 public final class FeedExtension implements StoreExtension {
   private final StoreContext context;
+  private final WriteGuard guard;
   private final ChangeDataService service;
   private volatile @Nullable FeedWorker worker;
 
-  public FeedExtension(StoreContext context) {
+  public FeedExtension(StoreContext context, RequestPaths paths) {
     this.context = context;
+    this.guard = paths.guard();
     this.service = new ChangeDataService(context.access(), context.format());
     gauge("streams", "Open change feed streams", FeedStats::streams);
     gauge("subscriptions", "Subscriptions of change feeds to Regions", FeedStats::subscriptions);
     gauge("scans", "Incremental scans that are running or waiting", FeedStats::scans);
     gauge(
         "buffered_bytes",
-        "Memory used by the locks, writes and messages of change feeds",
+        "Memory used by the writes and messages of change feeds",
         FeedStats::bufferedBytes);
     gauge(
         "lag_seconds",
@@ -65,6 +73,7 @@ public final class FeedExtension implements StoreExtension {
                 context.txn().memoryLocks(),
                 context.txn().maxTsLimit(),
                 new BreakClient(running.pd()),
+                this::findEnd,
                 context.format(),
                 context.rawRules().clock(),
                 context.settings().get(FeedSettings.class).limits(context.memory()),
@@ -80,6 +89,16 @@ public final class FeedExtension implements StoreExtension {
     var stats = stats();
     new FeedTotals(stats.streams(), stats.subscriptions(), stats.scans(), stats.lagMillis())
         .addTo(heartbeat);
+  }
+
+  private @Nullable FeedEnd findEnd(KeyRange range) {
+    var cutOver =
+        guard.findCutOver(keyspace ->
+            WrittenKeys.between(
+                    ByteString.copyFrom(range.start().bytes()),
+                    ByteString.copyFrom(range.end().bytes()))
+                .touches(keyspace));
+    return cutOver == null ? null : new FeedEnd(cutOver.lastTs(), cutOver.reason());
   }
 
   private FeedStats stats() {

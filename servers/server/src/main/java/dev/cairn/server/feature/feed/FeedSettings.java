@@ -8,9 +8,8 @@ import java.time.Duration;
 
 /// The `[change-feed]` section.
 ///
-/// @param memoryQuota Memory for the locks, writes and messages of change feeds; 0 means an eighth
-///   of the Java heap, otherwise at least 1MiB. Beyond it, subscriptions end and their clients
-///   resume.
+/// @param memoryQuota Memory for the writes and messages of change feeds; 0 means an eighth of the
+///   Java heap, otherwise at least 1MiB. Beyond it, subscriptions end and their clients resume.
 /// @param interval How often changes and resolved timestamps are sent. From 10ms to 1s.
 public record FeedSettings(
     @Default("0B") ByteSize memoryQuota, @Default("50ms") Duration interval) {

@@ -46,6 +46,7 @@ final class FenceFollower {
   /// call fails, writes get a retryable error until a later one succeeds.
   void start() {
     var _ = PdClient.await(Periodic.poll(loop, INTERVAL, this::refresh));
+    guard.enforceForReads(known);
   }
 
   /// Asks PD. Completes when its answer is in force and saved.

@@ -29,6 +29,9 @@ final class FenceGuard implements WriteGuard {
   /// Null until PD has answered.
   private volatile @Nullable Generation current;
 
+  /// Null until PD has answered, or has failed to.
+  private volatile @Nullable CutOvers cutOvers;
+
   /// One revision of the fences, and the writes that it has admitted.
   private static final class Generation {
     private final FenceSet fences;
@@ -66,6 +69,25 @@ final class FenceGuard implements WriteGuard {
       current = new Generation(fences);
       replaced.add(previous);
     }
+    cutOvers = CutOvers.of(fences(), hasKeyspaces);
+  }
+
+  /// Judges reads by the store's own copy for as long as PD has not answered.
+  synchronized void enforceForReads(FenceSet saved) {
+    if (current == null) {
+      cutOvers = CutOvers.of(saved, hasKeyspaces);
+    }
+  }
+
+  /// Null while the store cannot tell which reads to serve.
+  @Nullable CutOvers cutOvers() {
+    return cutOvers;
+  }
+
+  @Override
+  public @Nullable CutOver findCutOver(WrittenKeys keys) {
+    var known = cutOvers;
+    return known == null ? null : known.find(keys);
   }
 
   boolean isReady() {
@@ -113,7 +135,7 @@ final class FenceGuard implements WriteGuard {
 
   @Override
   public <Q extends Message, R extends Message> Rpc.Bound<Q, R> protect(Rpc.Bound<Q, R> row) {
-    return FencedRpcs.protect(row, this);
+    return FencedReads.protect(FencedRpcs.protect(row, this), this);
   }
 
   /// A token is valid only under its fence. A replicator that was paused during a cut-over would
@@ -132,7 +154,7 @@ final class FenceGuard implements WriteGuard {
     return token == 0 || isFenced ? null : "the fence that its token was for has been removed";
   }
 
-  private RegionError startingError(Context context) {
+  RegionError startingError(Context context) {
     var elsewhere = redirect.apply(context.getRegionId());
     return elsewhere != null
         ? elsewhere
@@ -140,12 +162,15 @@ final class FenceGuard implements WriteGuard {
             "this store has not loaded the write fences from PD yet", STARTING_BACKOFF_MILLIS);
   }
 
+  static String subject(FenceInfo fence) {
+    return fence.hasKeyspaceId() ? "keyspace " + fence.getKeyspaceId() : "this cluster";
+  }
+
   private static String describe(FenceInfo fence) {
-    var subject = fence.hasKeyspaceId() ? "keyspace " + fence.getKeyspaceId() : "this cluster";
     var explanation =
         fence.getReason() == FenceInfo.Reason.STANDBY
             ? " is a standby; write to its primary, or cut over with `cairn replicate`"
             : " has been cut over, or a cut-over is running; write to the new primary";
-    return subject + explanation;
+    return subject(fence) + explanation;
   }
 }

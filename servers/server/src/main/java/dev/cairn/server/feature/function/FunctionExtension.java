@@ -73,7 +73,10 @@ public final class FunctionExtension implements StoreExtension {
             paths.kv(),
             pool,
             new KeyFormat(
-                context.format(), context.rawRules().keyBytesMax(), hiddenPairs(context.format())),
+                context.format(),
+                context.rawRules().keyBytesMax(),
+                hiddenPairs(context.format()),
+                () -> context.txn().format().allows(FormatLevel.LEVEL_4)),
             clock,
             context.onRequestFailure());
     this.deployed = new DeployedFunctions(watchdog, clock, heapBytes);

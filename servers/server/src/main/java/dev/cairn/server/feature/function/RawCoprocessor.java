@@ -67,11 +67,9 @@ record RawCoprocessor(
       callback.send(RawCoprocessorResponse.newBuilder().setError(invalid).build());
       return;
     }
-    long bytes = request.getSerializedSize();
     var busy = writer.kv().redirect(request.getContext().getRegionId());
-    if (busy != null || !writer.quota().tryAcquireWrite(bytes)) {
-      callback.send(
-          toResponse(new CallOutcome.Refused(busy == null ? writer.quota().busyError() : busy)));
+    if (busy != null) {
+      callback.send(toResponse(new CallOutcome.Refused(busy)));
       return;
     }
     var expired = new ExpiredPairRemover.Skipped(writer.rules().nowSeconds());
@@ -85,7 +83,6 @@ record RawCoprocessor(
           }
         },
         outcome -> {
-          writer.quota().releaseWrite(bytes);
           remover.remove(request.getContext(), ColumnFamily.DEFAULT, expired);
           callback.send(toResponse(outcome));
         });
@@ -102,6 +99,9 @@ record RawCoprocessor(
     }
     if (input.getRequestId().size() > REQUEST_ID_BYTES_MAX) {
       return "a request id has at most " + REQUEST_ID_BYTES_MAX + " bytes";
+    }
+    if (input.getCopiedReceiptsCount() > 0 && request.getContext().getCairnFenceToken() == 0) {
+      return "only the replicator of a standby can store receipts";
     }
     var first = request.getRanges(0).getStartKey();
     for (var range : request.getRangesList()) {

@@ -2,22 +2,23 @@ package dev.cairn.server.feature.importer;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.Cursor;
 import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.engine.replicated.RequestMemory;
 import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.read.MvccReader;
 import dev.cairn.mvcc.read.TxnCursor;
 import dev.cairn.mvcc.read.Version;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.WriteRecord;
-import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.ResponseCallback;
+import dev.cairn.server.handler.ResponseItems;
 import dev.cairn.server.handler.ScanRange;
 import dev.cairn.server.txn.TxnReadContext;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.function.Consumer;
 import kvproto.errorpb.Error;
 import kvproto.import_sstpb.DuplicateDetectRequest;
 import kvproto.import_sstpb.DuplicateDetectResponse;
@@ -37,6 +38,9 @@ record DuplicateScan(ReadExecutor reads) {
   private static final int PAGE_KEYS_MAX = 16_384;
   private static final int PAGE_BYTES_MAX = 1 << 20;
 
+  /// A page ends after a key, whose versions may exceed `PAGE_BYTES_MAX`.
+  private static final int RESPONSE_BYTES_MAX = 24 << 20;
+
   /// One response.
   ///
   /// @param next the stored key at which the next page starts, or null for the last page
@@ -47,8 +51,7 @@ record DuplicateScan(ReadExecutor reads) {
       DuplicateDetectRequest request, @Nullable Key from, ResponseCallback<Page> callback) {
     var start = from == null ? bound(request.getStartKey()) : from;
     var range = new ScanRange(start, bound(request.getEndKey()), /* reverse= */ false);
-    reads.read(
-        request.getContext(), request.getSerializedSize(), new PageTask(request, range), callback);
+    reads.read(request.getContext(), new PageTask(request, range), callback);
   }
 
   private static Key bound(ByteString clientKey) {
@@ -58,58 +61,57 @@ record DuplicateScan(ReadExecutor reads) {
   private record PageTask(DuplicateDetectRequest request, ScanRange range)
       implements TxnReadContext.TxnReadTask<Page> {
     @Override
-    public Page find(RegionView view, MemoryPermit permit) {
+    public Page find(RegionView view, RequestMemory memory) {
       var outside = range.check(view.region());
       if (outside != null) {
         return regionErrorResponse(outside);
       }
-      var response = DuplicateDetectResponse.newBuilder();
+      var pairs = new ResponseItems<KvPair>(memory, RESPONSE_BYTES_MAX);
       var inRegion = range.within(view.region().range());
-      if (inRegion == null) {
-        return new Page(response.build(), null);
-      }
+      Key next = inRegion == null ? null : fill(pairs, view, inRegion);
+      return new Page(DuplicateDetectResponse.newBuilder().addAllPairs(pairs.list()).build(), next);
+    }
+
+    /// Returns the key at which the next page starts, or null.
+    private @Nullable Key fill(ResponseItems<KvPair> pairs, RegionView view, KeyRange inRegion) {
       try (var snapshot = view.snapshot();
           var values = new MvccReader(snapshot);
           var cursor = TxnCursor.writes(snapshot, inRegion)) {
-        long bytes = 0;
         cursor.seekToFirst();
         for (int keys = 0; cursor.valid(); keys++) {
           var key = StoredKeys.key(cursor.key());
-          if (keys == PAGE_KEYS_MAX || bytes >= PAGE_BYTES_MAX) {
-            return new Page(response.build(), key);
+          if (keys == PAGE_KEYS_MAX || pairs.bytes() >= PAGE_BYTES_MAX) {
+            return key;
           }
-          for (var put : overwrittenPuts(cursor, key)) {
-            var pair = toPair(key, put, values);
-            if (!permit.tryAdd(pair.getSerializedSize())) {
-              return regionErrorResponse(permit.busyError());
-            }
-            bytes += pair.getSerializedSize();
-            response.addPairs(pair);
-          }
+          forEachDuplicate(cursor, key, put -> pairs.add(toPair(key, put, values)));
         }
-        return new Page(response.build(), null);
+        return null;
       }
     }
 
-    /// The puts to report for `key`, if any. Moves the cursor from its first record past its last.
-    private List<Version> overwrittenPuts(Cursor cursor, Key key) {
-      var puts = new ArrayList<Version>();
+    /// Reports the puts of `key`, if it has several. Moves the cursor from its first record past
+    /// its last.
+    private void forEachDuplicate(Cursor cursor, Key key, Consumer<Version> report) {
+      Version newest = null;
+      int puts = 0;
       boolean isComplete = false;
       for (; cursor.valid() && StoredKeys.isVersionOf(cursor.key(), key); cursor.next()) {
-        if (isComplete) {
+        var record = isComplete ? null : WriteRecord.decode(cursor.key(), cursor.value());
+        if (record == null || !record.kind().isChange()) {
           continue;
         }
-        var record = WriteRecord.decode(cursor.key(), cursor.value());
-        if (record.kind().isChange()) {
-          var version = new Version(StoredKeys.timestamp(cursor.key()), record);
-          if (version.isPut()) {
-            puts.add(version);
+        var version = new Version(StoredKeys.timestamp(cursor.key()), record);
+        isComplete =
+            !version.isPut() || !Timestamps.isAfter(version.commitTs(), request.getMinCommitTs());
+        if (newest == null) {
+          newest = version;
+        } else if (version.isPut()) {
+          if (puts++ == 0) {
+            report.accept(newest);
           }
-          isComplete =
-              !version.isPut() || !Timestamps.isAfter(version.commitTs(), request.getMinCommitTs());
+          report.accept(version);
         }
       }
-      return puts.size() < 2 ? List.of() : puts;
     }
 
     private KvPair toPair(Key key, Version put, MvccReader values) {

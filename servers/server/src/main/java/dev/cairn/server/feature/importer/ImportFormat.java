@@ -19,6 +19,11 @@ interface ImportFormat<B> extends AutoCloseable {
     return null;
   }
 
+  /// Whether its pairs are raw, and the store keeps the data of transactions among such pairs.
+  default boolean mayMeetTxnData() {
+    return false;
+  }
+
   /// Called when the stream ends, successfully or not.
   @Override
   default void close() throws IOException {}

@@ -126,7 +126,7 @@ final class ImportStream<Q, B, R> implements StreamObserver<Q> {
       return;
     }
     current.format().close();
-    importer.finish(fileName(current.meta()), current.file());
+    importer.finish(fileName(current.meta()), current.file(), current.format().mayMeetTxnData());
     ended = true;
     call.onNext(protocol.response().apply(current.meta()));
     call.onCompleted();

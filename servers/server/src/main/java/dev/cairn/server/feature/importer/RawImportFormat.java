@@ -25,8 +25,13 @@ record RawImportFormat(RawRules rules) implements ImportFormat<RawWriteBatch> {
   }
 
   @Override
+  public boolean mayMeetTxnData() {
+    return rules.hidesTxnData();
+  }
+
+  @Override
   public void stage(RawWriteBatch batch, StagedFile file) throws IOException {
-    long now = rules.nowSeconds();
+    long now = rules.clock().wallMillis();
     for (var pair : batch.getPairsList()) {
       byte[] key = rules.storedKey(pair.getKey());
       file.add(

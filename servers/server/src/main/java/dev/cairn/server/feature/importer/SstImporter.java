@@ -5,6 +5,7 @@ import dev.cairn.base.env.Disk;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
+import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.server.admission.MemoryQuota;
@@ -13,12 +14,15 @@ import dev.cairn.server.handler.BulkWrites;
 import dev.cairn.server.handler.RegionRequests;
 import dev.cairn.server.handler.WriteGuard;
 import dev.cairn.server.handler.WrittenKeys;
+import dev.cairn.server.raw.RawImports;
+import dev.cairn.server.raw.RawWriteResult;
 import dev.cairn.store.ingest.IngestSubmitter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
@@ -64,12 +68,18 @@ final class SstImporter {
 
   /// A completely received file.
   private static final class StagedState {
+    private final boolean mayMeetTxnData;
+
     /// The file offset up to which it has been ingested.
     private volatile long ingestedOffset;
 
     /// Whether an ingest has timed out, as on a slow network. The rest then goes in ordinary
     /// writes.
     private volatile boolean timedOut;
+
+    StagedState(boolean mayMeetTxnData) {
+      this.mayMeetTxnData = mayMeetTxnData;
+    }
   }
 
   private SstImporter(Dependencies dependencies) {
@@ -97,8 +107,12 @@ final class SstImporter {
     return dependencies.hasDiskSpace().getAsBoolean();
   }
 
-  /// Creates a staged file. The name must be new.
+  /// Creates a staged file, in place of an earlier one of that name.
   StagedFile createFile(String name) throws IOException {
+    var earlier = files.get(name);
+    if (earlier != null) {
+      deleteFile(name, earlier);
+    }
     return new StagedFile(dependencies.env().disk().openForWrite(path(name)));
   }
 
@@ -108,10 +122,10 @@ final class SstImporter {
   }
 
   /// Completes a file and makes it available to [#ingest].
-  void finish(String name, StagedFile file) throws IOException {
+  void finish(String name, StagedFile file, boolean mayMeetTxnData) throws IOException {
     file.finish();
     file.close();
-    var staged = new StagedState();
+    var staged = new StagedState(mayMeetTxnData);
     files.put(name, staged);
     dependencies.loop().schedule(RETENTION, () -> deleteFile(name, staged));
   }
@@ -214,22 +228,33 @@ final class SstImporter {
               batch.changes(), change -> UnsafeByteOperations.unsafeWrap(change.firstKey()));
       switch (dependencies.guard().admit(context, keys)) {
         case WriteGuard.Admitted admitted ->
-            admitted.<WriteOutcome>run(
-                outcome -> onWritten(outcome, staged, batch.next()),
-                written ->
-                    BulkWrites.write(
-                        dependencies.kv(),
-                        RegionRequests.leaderContext(context),
-                        batch.changes(),
-                        asFiles,
-                        written::send));
+            admitted.<RawWriteResult>run(
+                result -> onWritten(result, staged, batch.next()),
+                written -> submit(batch.changes(), staged, asFiles, written::send));
         case WriteGuard.Refused(var reason) -> fail(reason);
         case WriteGuard.NotReady(var error) -> done.accept(ErrorMapper.regionError(error));
       }
     }
 
-    private void onWritten(WriteOutcome outcome, StagedState staged, long next) {
-      if (outcome instanceof WriteOutcome.Refused(var error)) {
+    private void submit(
+        List<Mutation> changes,
+        StagedState staged,
+        boolean asFiles,
+        Consumer<RawWriteResult> written) {
+      var kv = dependencies.kv();
+      var leader = RegionRequests.leaderContext(context);
+      if (staged.mayMeetTxnData) {
+        RawImports.write(kv, leader, changes, asFiles, written);
+      } else {
+        BulkWrites.write(
+            kv, leader, changes, asFiles, outcome -> written.accept(RawWriteResult.of(outcome)));
+      }
+    }
+
+    private void onWritten(RawWriteResult result, StagedState staged, long next) {
+      if (result.rejection() != null) {
+        fail(result.rejection());
+      } else if (result.outcome() instanceof WriteOutcome.Refused(var error)) {
         if (error.equals(IngestSubmitter.TIMED_OUT)) {
           staged.timedOut = true;
         }

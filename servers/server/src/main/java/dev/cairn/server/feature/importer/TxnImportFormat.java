@@ -31,7 +31,7 @@ record TxnImportFormat(TxnRules rules) implements ImportFormat<WriteBatch> {
             .toList();
     return batch.getCommitTs() == 0
         ? "an import batch must have a non-zero commit_ts"
-        : rules.validateWrites("write", context, keys);
+        : rules.validateImport("write", context, keys);
   }
 
   @Override

@@ -99,7 +99,7 @@ final class UploadedSst implements ImportFormat<ByteString> {
       var _ = WriteRecord.decode(version, value);
     }
     staged.add(List.of(new Mutation.Put(family, version, value)));
-    return rules.validateWrites("upload", context, List.of(key));
+    return rules.validateImport("upload", context, List.of(key));
   }
 
   @Override

@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.engine.replicated.RequestMemory;
 import dev.cairn.mvcc.read.DamageScan;
-import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.RegionRequests;
 import kvproto.cairnpb.CheckRecordsResponse;
@@ -25,7 +25,7 @@ record DamagePage(KeyRange range) implements ReadExecutor.ReadTask<CheckRecordsR
   }
 
   @Override
-  public CheckRecordsResponse read(RegionView view, MemoryPermit permit) {
+  public CheckRecordsResponse read(RegionView view, RequestMemory memory) {
     var outside = RegionRequests.checkKeyInRegion(view.region(), range.start().bytes());
     if (outside != null) {
       return regionErrorResponse(outside);
@@ -36,6 +36,7 @@ record DamagePage(KeyRange range) implements ReadExecutor.ReadTask<CheckRecordsR
       inRegion = new KeyRange(range.start(), view.region().range().end());
       response.setNextKey(ByteString.copyFrom(inRegion.end().bytes()));
     }
+    memory.stream();
     try (var snapshot = view.snapshot()) {
       snapshot.prepareBulkScan();
       try (var scan = new DamageScan(snapshot, inRegion)) {

@@ -45,7 +45,7 @@ public final class RecordsService extends RecordsGrpc.RecordsImplBase implements
     this.context = context;
     this.reads =
         new ReadExecutor(
-            paths.kv(), pool, pool, new QueueLoad(clock, 1), paths.reads().quota(), clock);
+            paths.kv(), pool, pool, new QueueLoad(clock, 1), paths.reads().memory(), clock);
     this.guard = paths.guard();
   }
 
@@ -67,11 +67,7 @@ public final class RecordsService extends RecordsGrpc.RecordsImplBase implements
     } else if (context.format() == RawFormat.V1TTL) {
       callback.send(CheckRecordsResponse.getDefaultInstance());
     } else {
-      reads.read(
-          request.getContext(),
-          request.getSerializedSize(),
-          new DamagePage(new KeyRange(start, end)),
-          callback);
+      reads.read(request.getContext(), new DamagePage(new KeyRange(start, end)), callback);
     }
   }
 

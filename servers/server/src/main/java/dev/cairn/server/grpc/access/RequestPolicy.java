@@ -7,6 +7,7 @@ import dev.cairn.net.access.KeyspaceSet;
 import dev.cairn.net.access.Permission;
 import dev.cairn.net.access.PermissionTable;
 import dev.cairn.net.access.Role;
+import dev.cairn.net.txn.RequestSources;
 import dev.cairn.server.handler.KeyScope;
 import dev.cairn.server.handler.RpcTable;
 import java.util.Optional;
@@ -21,9 +22,8 @@ import kvproto.kvrpcpb.ResolveLockResponse;
 /// Decides what becomes of one request from a caller with a given role. Thread-safe.
 ///
 /// A reader that meets a lock must learn the transaction's status, but the requests for that can
-/// also end the transaction. For a caller that may only read the keys, CheckTxnStatus and
-/// CheckSecondaryLocks therefore become `StatusQueries`, and ResolveLock is acknowledged without
-/// effect. The reader then retries until someone else removes the lock.
+/// also end the transaction. For a caller that may only read the keys, they therefore become
+/// `StatusQueries`.
 ///
 /// @param format only API V2 has keyspaces; otherwise a role needs access to all data
 /// @param ledRegions finds a Region that this store leads
@@ -60,14 +60,29 @@ public record RequestPolicy(
     }
     return switch (request) {
       case ResolveLockRequest resolve when resolve.getKeysCount() == 0 ->
-          decideForRegion(role, resolve.getContext(), request, IGNORE_RESOLVE);
+          decideForRegion(
+              role.writable(),
+              resolve.getContext(),
+              new Verdict.Serve(request),
+              readersResolve(role, resolve));
       case PessimisticRollbackRequest rollback when rollback.getKeysCount() == 0 ->
-          decideForRegion(role, rollback.getContext(), request, new Verdict.Deny());
+          decideForRegion(
+              role.writable(),
+              rollback.getContext(),
+              new Verdict.Serve(request),
+              new Verdict.Deny());
       default ->
           required == Permission.READ && covers(role.readable(), request)
               ? withoutEffects(request)
               : new Verdict.Deny();
     };
+  }
+
+  private Verdict readersResolve(Role role, ResolveLockRequest resolve) {
+    var query = withoutEffects(resolve);
+    return role.readable().isAll()
+        ? query
+        : decideForRegion(role.readable(), resolve.getContext(), query, IGNORE_RESOLVE);
   }
 
   private boolean covers(KeyspaceSet keyspaces, Message request) {
@@ -80,8 +95,9 @@ public record RequestPolicy(
 
   /// A request without keys applies to its whole Region. The handler refuses it if the Region's
   /// version has changed, so the range that is checked here is the one that it acts on.
-  private Verdict decideForRegion(Role role, Context context, Message request, Verdict otherwise) {
-    if (format != RawFormat.V2 || role.writable().isEmpty()) {
+  private Verdict decideForRegion(
+      KeyspaceSet keyspaces, Context context, Verdict ifCovered, Verdict otherwise) {
+    if (format != RawFormat.V2 || keyspaces.isEmpty()) {
       return otherwise;
     }
     var region =
@@ -95,13 +111,13 @@ public record RequestPolicy(
               .setRegionNotFound(RegionNotFound.newBuilder().setRegionId(context.getRegionId()))
               .build());
     }
-    return new KeyScope(role.writable()).coversRegion(region.get().range())
-        ? new Verdict.Serve(request)
-        : otherwise;
+    return new KeyScope(keyspaces).coversRegion(region.get().range()) ? ifCovered : otherwise;
   }
 
   private Verdict withoutEffects(Message request) {
-    if (request instanceof ResolveLockRequest) {
+    // Cairn's client reads past the locks of a decided transaction.
+    if (request instanceof ResolveLockRequest resolve
+        && resolve.getContext().getRequestSource().equals(RequestSources.VERIFIED)) {
       return IGNORE_RESOLVE;
     }
     var rpc = rpcs.forRequest(request.getDescriptorForType());

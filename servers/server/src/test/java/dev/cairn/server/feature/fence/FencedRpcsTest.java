@@ -40,6 +40,8 @@ final class FencedRpcsTest {
       Map.of(
           "cairnpb.Restore",
           "Write Clear",
+          "cairnpb.RawUndo",
+          "Write",
           "cairnpb.Records",
           "Repair",
           "import_sstpb.ImportSST",
@@ -50,6 +52,7 @@ final class FencedRpcsTest {
       Map.ofEntries(
           Map.entry("tikvpb.Tikv", "BatchCommands Raft BatchRaft Snapshot"),
           Map.entry("cairnpb.Restore", "Describe Checksum SyncSafePoints"),
+          Map.entry("cairnpb.RawUndo", "StartTracking NarrowTracking StopTracking FindWritten"),
           Map.entry("cairnpb.Records", "Check"),
           Map.entry("cairnpb.StoreFences", "SyncFences"),
           Map.entry("cairnpb.StoreClients", "PrepareAbort SyncBlocks"),

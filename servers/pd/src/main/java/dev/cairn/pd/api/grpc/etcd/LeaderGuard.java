@@ -48,7 +48,7 @@ public final class LeaderGuard {
           case COMPACTED, FUTURE_REVISION, TTL_TOO_LARGE -> Status.OUT_OF_RANGE;
           case LEASE_NOT_FOUND -> Status.NOT_FOUND;
           case LEASE_EXISTS, BR_LOG_TASK -> Status.FAILED_PRECONDITION;
-          case NO_SPACE, TOO_MANY_REQUESTS -> Status.RESOURCE_EXHAUSTED;
+          case NO_SPACE, RESPONSE_TOO_LARGE, TOO_MANY_REQUESTS -> Status.RESOURCE_EXHAUSTED;
           case NO_LEADER, LEADER_LOST -> Status.UNAVAILABLE;
         };
     return status.withDescription(error.text()).asRuntimeException();

@@ -5,6 +5,7 @@ import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.base.bytes.Printable;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.mvcc.read.TxnValues;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.server.handler.KeyPrefix;
 import dev.cairn.server.raw.RawRules;
@@ -97,13 +98,16 @@ record FileLayout(Download file, APIVersion label, RawRules rules) {
   }
 
   private Kind classifyV1(byte[] key, boolean isVersion) {
-    if (file.family() == ColumnFamily.LOCK) {
-      if (MemComparable.isEncoded(key)) {
-        throw new RefusedException(
-            "the key " + Printable.marked(key) + " would be a transaction's lock");
-      }
-    } else if (isVersion) {
+    boolean isLock = file.family() == ColumnFamily.LOCK;
+    if (isVersion && !isLock) {
       return Kind.VERSION;
+    }
+    if (TxnValues.isReserved(file.family(), key)) {
+      throw new RefusedException(
+          "the key %s would be %s"
+              .formatted(
+                  Printable.marked(key),
+                  isLock ? "a transaction's lock" : "among a transaction's write records"));
     }
     if (!file.request().getIsRawKv()) {
       throw new RefusedException(

@@ -8,6 +8,7 @@ import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RegionView;
+import dev.cairn.mvcc.read.TxnValues;
 import dev.cairn.mvcc.record.RecordException;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.mvcc.record.WriteRecord;
@@ -62,7 +63,7 @@ final class RestoredChanges {
       return switch (pair.kind()) {
         case RAW_V1 -> List.of(put(pair));
         case RAW_V2 -> List.of(newestRawV2(pair));
-        case VERSION -> hasWriteFile ? versions(pair) : List.of(put(pair));
+        case VERSION -> hasWriteFile ? versions(pair) : List.of(valueWithoutRecord(pair));
       };
     } catch (RecordException e) {
       throw new RefusedException(pair.file().name(), e);
@@ -80,6 +81,21 @@ final class RestoredChanges {
 
   private static Mutation put(MergedPairs.Pair pair) {
     return new Mutation.Put(pair.file().family(), pair.key(), pair.value());
+  }
+
+  /// It may be a raw pair of API V1, which must not replace the value of a transaction.
+  private Mutation valueWithoutRecord(MergedPairs.Pair pair) {
+    byte[] stored = region.reads().get(ColumnFamily.DEFAULT, pair.key());
+    if (stored != null && !Arrays.equals(stored, pair.value())) {
+      try (var snapshot = region.snapshot()) {
+        if (TxnValues.contains(snapshot, pair.key())) {
+          throw refusal(
+              pair,
+              "the key " + Printable.marked(pair.key()) + " holds the value of a transaction");
+        }
+      }
+    }
+    return put(pair);
   }
 
   private Mutation newestRawV2(MergedPairs.Pair pair) {

@@ -1,0 +1,71 @@
+package dev.cairn.cli.backup;
+
+import static dev.cairn.cli.terminal.Exit.FAILED;
+import static dev.cairn.cli.terminal.Exit.OK;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.cairn.client.ApiVersion;
+import dev.cairn.client.error.UndeterminedException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `cairn undo --raw` while Regions split and stores restart.
+@Tag("full")
+final class RawUndoFailoverTest {
+  @AutoClose private final UndoFixture db = new UndoFixture(ApiVersion.V2, 3);
+
+  /// A put may be repeated here, so a lost response does not matter.
+  private void put(String key, String value) {
+    for (int attempts = 1; ; attempts++) {
+      try {
+        db.client.raw().put(key, value);
+        return;
+      } catch (UndeterminedException e) {
+        assertThat(attempts).as(e.toString()).isLessThan(10);
+      }
+    }
+  }
+
+  @Test
+  void laterWritesStayWhileOneReplicaHasSeenThemAll(@TempDir Path dir) {
+    db.run(OK, "backup schedule set --wait --storage " + dir);
+    long before = db.now();
+    var keys = List.of("a/1", "a/2", "a/3", "a/4", "b/1", "b/2");
+    keys.forEach(key -> put(key, "new"));
+    var regions = db.cluster.rawRegions("DEFAULT");
+
+    db.confirm(
+        OK,
+        "undo --raw --prefix a/ --at " + before,
+        () -> {
+          put("a/1", "new");
+          regions.splitAt("a/3");
+          long first = regions.killLeader("a/3");
+          put("a/3", "new");
+          db.cluster.restart(first);
+          db.run(OK, "ctl transfer-region-leader %d %d".formatted(regions.regionOf("a/3"), first));
+          assertThat(regions.leaderOf("a/3")).isEqualTo(first);
+        });
+    assertThat(db.rawPairs("a/")).isEqualTo(Map.of("a/1", "new", "a/3", "new"));
+
+    var undo = "undo --raw --prefix b/ --at " + before;
+    var output =
+        db.confirm(
+            FAILED,
+            undo,
+            () -> {
+              put("b/1", "newer");
+              db.cluster.storeIds().forEach(db.cluster::kill);
+              db.cluster.repair();
+            });
+    assertThat(output).contains("do not know all raw keys", "the undo is unfinished");
+    assertThat(db.rawPairs("b/")).hasSize(2);
+    assertThat(db.run(OK, undo + " --yes --allow-incomplete")).contains("warning: the stores");
+    assertThat(db.rawPairs("b/")).isEqualTo(Map.of("b/1", "newer"));
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.cairn.store.tracking;
+
+import org.jspecify.annotations.NullMarked;
