@@ -43,6 +43,7 @@ public final class PauseBenchmark extends Comparison {
     long startMillis = System.currentTimeMillis();
     var run = BenchRun.of(workspace, settings.warmUpSeconds(), settings.seconds(), load);
     return run.sample()
+        .withOverloadApart()
         .with("p99.9 in ms", run.millis("p999"))
         .with("longest pause in ms", PauseLog.longestMillis(workspace, cluster, startMillis));
   }

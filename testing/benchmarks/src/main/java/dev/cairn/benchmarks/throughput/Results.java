@@ -1,5 +1,6 @@
 package dev.cairn.benchmarks.throughput;
 
+import com.google.common.collect.Maps;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +17,8 @@ final class Results {
   static final String BASELINE = "baseline";
   static final String NULL_SERVER = "null server";
   static final String BARE_ENGINES = "bare RocksDB";
+
+  private static final String OVERLOADED = "server_is_busy: this store is overloaded";
 
   private final Map<String, Map<String, Series>> workloads = new LinkedHashMap<>();
   private final Map<String, String> baselines = new LinkedHashMap<>();
@@ -40,6 +43,14 @@ final class Results {
       more.put(name, value);
       return new Sample(perSecond, serverMicros, errors, more);
     }
+
+    /// For a load that overloads the stores on purpose, whose admission then has to refuse some
+    /// attempts. Those become a further result, and all other causes stay errors.
+    Sample withOverloadApart() {
+      var others = Maps.filterKeys(errors, cause -> !cause.startsWith(OVERLOADED));
+      return new Sample(perSecond, serverMicros, others, figures)
+          .with("attempts refused as overload", (double) (total(errors) - total(others)));
+    }
   }
 
   /// The runs of one workload on one system, one per round.
@@ -63,7 +74,7 @@ final class Results {
           sample -> sample.errors().forEach((cause, n) -> counts.merge(cause, n, Long::sum)));
       var causes = new StringJoiner("; ", " (", ")").setEmptyValue("");
       counts.tailMap("", false).forEach((cause, n) -> causes.add(n + " × " + cause));
-      return counts.values().stream().mapToLong(Long::longValue).sum() + causes.toString();
+      return total(counts) + causes.toString();
     }
 
     /// The medians of the further results.
@@ -80,6 +91,10 @@ final class Results {
       var sorted = samples.stream().mapToDouble(figure).sorted().toArray();
       return (sorted[(sorted.length - 1) / 2] + sorted[sorted.length / 2]) / 2;
     }
+  }
+
+  private static long total(Map<String, Long> counts) {
+    return counts.values().stream().mapToLong(Long::longValue).sum();
   }
 
   void add(String workload, String system, Sample sample) {

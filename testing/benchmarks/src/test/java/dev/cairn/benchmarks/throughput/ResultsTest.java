@@ -18,6 +18,18 @@ final class ResultsTest {
   }
 
   @Test
+  void onlyRefusalsOfOverloadAreCountedApartFromErrors() {
+    var errors =
+        Map.of(
+            "server_is_busy: this store is overloaded (bottleneck: cpu)", 5L,
+            "server_is_busy: this store is overloaded (bottleneck: disk)", 2L,
+            "server_is_busy: out of memory", 1L);
+    var sample = new Results.Sample(1, 1, errors, Map.of()).withOverloadApart();
+    assertThat(sample.errors()).isEqualTo(Map.of("server_is_busy: out of memory", 1L));
+    assertThat(sample.figures()).isEqualTo(Map.of("attempts refused as overload", 7.0));
+  }
+
+  @Test
   void theTableComparesMediansAndSumsErrors() {
     var results = new Results();
     results.add("put", Results.CAIRN, new Results.Sample(900, 1, 1));
