@@ -8,7 +8,7 @@ import dev.cairn.gateway.storage.DeviceStore;
 import dev.cairn.gateway.storage.SourceStates;
 import dev.cairn.net.revocation.RevocationExchange;
 import dev.cairn.net.revocation.Revocations;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.tls.Tls;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;

@@ -5,7 +5,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.gateway.source.Connection;
-import dev.cairn.net.channel.Backoff;
+import dev.cairn.rpc.channel.Backoff;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Objects;

@@ -4,7 +4,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.gateway.config.GatewayConfig;
 import dev.cairn.net.access.PlaintextCheck;
-import dev.cairn.net.channel.HostPort;
+import dev.cairn.rpc.channel.HostPort;
 
 /// Refuses the settings that would expose a port or a password, unless the file allows that.
 final class SecurityChecks {

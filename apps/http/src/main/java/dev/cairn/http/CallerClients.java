@@ -7,7 +7,7 @@ import dev.cairn.client.error.RejectedException;
 import dev.cairn.http.wire.ApiError;
 import dev.cairn.http.wire.CallerShares;
 import dev.cairn.net.access.AccessControl;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -151,7 +151,8 @@ final class CallerClients implements AutoCloseable {
     if (!answer.contains(AccessControl.DENIED + "'" + unlisted + "'")) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
-          "the HTTP server's certificate needs the role \"proxy\" in the roles file of all servers, which must run release 0.4 or later: "
+          "the HTTP server's certificate needs the role \"proxy\" in the roles file of all servers,"
+              + " which must run release 0.4 or later: "
               + answer);
     }
   }

@@ -1,8 +1,8 @@
 package dev.cairn.http;
 
 import dev.cairn.client.CairnClientBuilder;
-import dev.cairn.net.channel.HostPort;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.channel.HostPort;
+import dev.cairn.rpc.tls.Tls;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;

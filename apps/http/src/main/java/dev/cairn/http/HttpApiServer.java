@@ -10,13 +10,7 @@ import dev.cairn.http.wire.ApiError;
 import dev.cairn.http.wire.ApiException;
 import dev.cairn.http.wire.HttpConnection;
 import dev.cairn.net.access.PlaintextCheck;
-import dev.cairn.net.channel.ChannelPool;
-import dev.cairn.net.channel.EventLoops;
-import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.http.HttpPort;
-import dev.cairn.net.placement.AccessTokens;
-import dev.cairn.net.placement.PdClient;
-import dev.cairn.net.placement.PdClientConfig;
 import dev.cairn.net.ready.StoreReachability;
 import dev.cairn.net.revocation.RevocationExchange;
 import dev.cairn.net.revocation.Revocations;
@@ -27,7 +21,13 @@ import dev.cairn.net.status.StatusRoute;
 import dev.cairn.net.status.StatusRoutes;
 import dev.cairn.net.status.StatusServer;
 import dev.cairn.net.status.TlsRoute;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.channel.ChannelPool;
+import dev.cairn.rpc.channel.EventLoops;
+import dev.cairn.rpc.channel.HostPort;
+import dev.cairn.rpc.placement.AccessTokens;
+import dev.cairn.rpc.placement.PdClient;
+import dev.cairn.rpc.placement.PdClientConfig;
+import dev.cairn.rpc.tls.Tls;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.net.InetSocketAddress;
@@ -124,7 +124,8 @@ public final class HttpApiServer implements AutoCloseable {
           ErrorCode.CONFIG_INVALID,
           "without authentication the HTTP API listens only on loopback, not on "
               + listen
-              + "; authentication needs a cluster with roles, and --ca-path, --cert-path and --key-path");
+              + "; authentication needs a cluster with roles, and --ca-path, --cert-path and"
+              + " --key-path");
     }
   }
 

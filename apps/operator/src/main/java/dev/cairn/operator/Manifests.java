@@ -13,7 +13,7 @@ import dev.cairn.cluster.control.TomlText;
 import dev.cairn.cluster.control.Topology;
 import dev.cairn.cluster.plan.Server;
 import dev.cairn.net.access.PlaintextCheck;
-import dev.cairn.net.channel.HostPort;
+import dev.cairn.rpc.channel.HostPort;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.ConfigMapBuilder;
 import io.fabric8.kubernetes.api.model.Container;

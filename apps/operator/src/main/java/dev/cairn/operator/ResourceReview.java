@@ -6,7 +6,7 @@ import dev.cairn.cluster.control.Finding;
 import dev.cairn.cluster.plan.Observation;
 import dev.cairn.cluster.plan.Server;
 import dev.cairn.cluster.plan.Step;
-import dev.cairn.net.placement.AccessToken;
+import dev.cairn.rpc.placement.AccessToken;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -63,7 +63,8 @@ record ResourceReview(CairnCluster.Spec spec, Controller controller, Observation
           "CaReplaced",
           valid.isEmpty()
               ? ""
-              : "tokens of the HTTP API outlast the old CA; see 'cairn token list', and run 'cairn token revoke ID' for each one that you do not know: "
+              : "tokens of the HTTP API outlast the old CA; see 'cairn token list', and run 'cairn"
+                    + " token revoke ID' for each one that you do not know: "
                   + list(", ", valid));
     } catch (CairnException _) {
       // The condition is then unknown, which must not hold up a repair.

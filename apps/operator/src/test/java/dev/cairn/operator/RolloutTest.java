@@ -3,10 +3,10 @@ package dev.cairn.operator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.cluster.plan.Server;
-import dev.cairn.net.channel.HostPort;
 import dev.cairn.operator.Rollout.Health;
 import dev.cairn.operator.Rollout.Member;
 import dev.cairn.operator.ServerRecord.Trial;
+import dev.cairn.rpc.channel.HostPort;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -19,7 +19,7 @@ import dev.cairn.client.routing.ClientMetrics;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.txn.TxnClient;
 import dev.cairn.client.txn.TxnConfig;
-import dev.cairn.net.placement.PdRetries;
+import dev.cairn.rpc.placement.PdRetries;
 import io.opentelemetry.api.trace.Tracer;
 import java.time.Instant;
 import java.util.Map;

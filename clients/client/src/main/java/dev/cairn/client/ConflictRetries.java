@@ -4,7 +4,7 @@ import dev.cairn.client.internal.TxnContext;
 import dev.cairn.client.routing.CallDeadline;
 import dev.cairn.client.routing.ClientMetrics;
 import dev.cairn.client.txn.LockEscalation;
-import dev.cairn.net.channel.Backoff;
+import dev.cairn.rpc.channel.Backoff;
 
 /// Paces the attempts at one transaction, until the timeout of the client has passed. Not
 /// thread-safe.

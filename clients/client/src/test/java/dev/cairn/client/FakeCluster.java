@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.testing.ManualClock;
-import dev.cairn.net.testing.FakePd;
-import dev.cairn.net.testing.FakeServer;
+import dev.cairn.rpc.testing.FakePd;
+import dev.cairn.rpc.testing.FakeServer;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;

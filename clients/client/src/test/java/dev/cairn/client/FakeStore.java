@@ -2,7 +2,7 @@ package dev.cairn.client;
 
 import com.google.protobuf.Empty;
 import com.google.protobuf.Int32Value;
-import dev.cairn.net.testing.FakeServer;
+import dev.cairn.rpc.testing.FakeServer;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.StatusRuntimeException;

@@ -3,7 +3,7 @@ package dev.cairn.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.net.testing.FakePd;
+import dev.cairn.rpc.testing.FakePd;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -9,7 +9,7 @@ import dev.cairn.client.internal.transport.StoreTransport;
 import dev.cairn.client.internal.transport.TransportContext;
 import dev.cairn.client.policy.BreakerState;
 import dev.cairn.client.routing.ClientMetrics;
-import dev.cairn.net.channel.ChannelPool;
+import dev.cairn.rpc.channel.ChannelPool;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;

@@ -274,7 +274,7 @@ final class RoundTripsTest {
     }
 
     @Override
-    public Optional<Led> region(Key stored) {
+    public Optional<RegionLeader> region(Key stored) {
       return real.region(stored);
     }
 
@@ -290,7 +290,7 @@ final class RoundTripsTest {
     }
 
     @Override
-    public void atOnce(List<Runnable> tasks) {
+    public void runInParallel(List<Runnable> tasks) {
       int start = depth;
       int end = depth;
       for (var task : tasks) {

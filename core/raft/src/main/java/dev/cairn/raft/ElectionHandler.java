@@ -12,12 +12,12 @@ import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.RaftLog;
 import dev.cairn.raft.progress.ProgressTable;
 import dev.cairn.raft.quorum.PeerSet;
-import dev.cairn.raft.role.Ballots;
 import dev.cairn.raft.role.Candidate;
 import dev.cairn.raft.role.Follower;
 import dev.cairn.raft.role.Leader;
 import dev.cairn.raft.role.PreCandidate;
 import dev.cairn.raft.role.UncommittedWindow;
+import dev.cairn.raft.role.Votes;
 
 /// Handles terms, pre-votes, elections and votes (Raft paper 5.2 and 5.4.1; thesis 4.2.3 and 9.6).
 ///
@@ -162,16 +162,16 @@ final class ElectionHandler {
   }
 
   private void startPreVote() {
-    Ballots ballots = new Ballots();
-    state.become(new PreCandidate(ballots), Cause.CAMPAIGN);
-    ballots.record(state.self(), true);
+    Votes votes = new Votes();
+    state.become(new PreCandidate(votes), Cause.CAMPAIGN);
+    votes.record(state.self(), true);
     state.requestPreVotes();
     tallyVotes();
   }
 
   private void becomeCandidate(boolean transfer) {
     state.enterTerm(state.term() + 1, state.self());
-    state.become(new Candidate(new Ballots()), transfer ? Cause.TRANSFER : Cause.CAMPAIGN);
+    state.become(new Candidate(new Votes()), transfer ? Cause.TRANSFER : Cause.CAMPAIGN);
     PeerSet voters = state.effectiveConfiguration().allVoters();
     for (int i = 0; i < voters.size(); i++) {
       if (voters.get(i) != state.self()) {
@@ -205,7 +205,7 @@ final class ElectionHandler {
   /// Counts the candidate's own vote once it is persisted.
   void onPersisted() {
     if (state.role() instanceof Candidate candidate && state.isTermVoteDurable()) {
-      candidate.ballots().record(state.self(), true);
+      candidate.votes().record(state.self(), true);
       tallyVotes();
     }
   }
@@ -257,12 +257,12 @@ final class ElectionHandler {
       case PreCandidate preCandidate when reply.pre() -> {
         // A grant carries the requested term; ignore one from an earlier pre-vote.
         if (reply.rejected() || reply.term() == state.term() + 1) {
-          preCandidate.ballots().record(reply.from(), !reply.rejected());
+          preCandidate.votes().record(reply.from(), !reply.rejected());
           tallyVotes();
         }
       }
       case Candidate candidate when !reply.pre() -> {
-        candidate.ballots().record(reply.from(), !reply.rejected());
+        candidate.votes().record(reply.from(), !reply.rejected());
         tallyVotes();
         if (reply.rejected() && state.role() instanceof Candidate && state.config().preVote()) {
           // It just won the pre-vote, so this is a split vote: retry soon. Without pre-vote, fast
@@ -291,13 +291,13 @@ final class ElectionHandler {
   }
 
   private void tallyVotes() {
-    Ballots ballots =
+    Votes votes =
         switch (state.role()) {
-          case PreCandidate preCandidate -> preCandidate.ballots();
-          case Candidate candidate -> candidate.ballots();
-          case Follower _, Leader _ -> new Ballots();
+          case PreCandidate preCandidate -> preCandidate.votes();
+          case Candidate candidate -> candidate.votes();
+          case Follower _, Leader _ -> new Votes();
         };
-    switch (ballots.result(state.effectiveConfiguration().quorum())) {
+    switch (votes.result(state.effectiveConfiguration().quorum())) {
       case PENDING -> {}
       case LOST -> state.become(new Follower(0), Cause.LOST);
       case WON -> {

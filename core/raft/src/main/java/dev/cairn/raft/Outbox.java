@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Accumulates the next [Output], and tracks whether the current term and vote are persisted.
+/// Accumulates the next [Ready], and tracks whether the current term and vote are persisted.
 final class Outbox {
   private List<Message> messages = new ArrayList<>();
   private List<Message> afterPersisted = new ArrayList<>();
@@ -81,7 +81,7 @@ final class Outbox {
         || roundConfirmed != reportedConfirmed;
   }
 
-  Output take(
+  Ready take(
       HardState current,
       RaftLog log,
       long maxCommittedBytes,
@@ -102,8 +102,8 @@ final class Outbox {
     reportedConfirmed = roundConfirmed;
     @Nullable SnapshotMeta snapshot = log.unhandedSnapshot();
     List<Entry> entries = log.handOut(number);
-    Output output =
-        new Output(
+    Ready output =
+        new Ready(
             number,
             changed,
             entries,

@@ -4,7 +4,7 @@ import dev.cairn.raft.Message.VoteRequest;
 import dev.cairn.raft.invariant.Invariant;
 import dev.cairn.raft.log.HardState;
 import dev.cairn.raft.log.RaftLog;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import dev.cairn.raft.quorum.PeerSet;
 import dev.cairn.raft.role.Candidate;
 import dev.cairn.raft.role.Follower;
@@ -24,9 +24,9 @@ final class PeerState {
   private long term;
   private long vote;
   private Role role = new Follower(0);
-  private Configuration configuration;
+  private ConfState configuration;
   private PeerSet failedPeers = PeerSet.EMPTY;
-  private Configuration effectiveConfiguration;
+  private ConfState effectiveConfiguration;
   private int electionElapsed;
   private int electionTimeout;
   private int ticksWithoutLeader;
@@ -38,7 +38,7 @@ final class PeerState {
       RaftConfig config,
       long self,
       HardState stored,
-      Configuration configuration,
+      ConfState configuration,
       RaftLog log,
       ElectionJitter jitter) {
     Invariant.check(self != 0, "peer id must not be 0");
@@ -93,18 +93,18 @@ final class PeerState {
     return role;
   }
 
-  Configuration configuration() {
+  ConfState configuration() {
     return configuration;
   }
 
-  void setConfiguration(Configuration next) {
+  void setConfiguration(ConfState next) {
     configuration = next;
     updateEffectiveConfiguration();
   }
 
   /// The configuration used for elections and commits. In unsafe recovery (force leader) it
   /// excludes the failed peers if the others have no quorum without them.
-  Configuration effectiveConfiguration() {
+  ConfState effectiveConfiguration() {
     return effectiveConfiguration;
   }
 

@@ -12,7 +12,7 @@ import dev.cairn.raft.membership.ChangeCalculator;
 import dev.cairn.raft.membership.ChangeOutcome;
 import dev.cairn.raft.membership.ChangeOutcome.Changed;
 import dev.cairn.raft.membership.ChangeOutcome.Refused;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import dev.cairn.raft.membership.MembershipChange;
 import dev.cairn.raft.role.Leader;
 import java.util.List;
@@ -99,7 +99,8 @@ final class ProposalHandler {
     }
     if (data.length == 0 && !change.leavesJoint()) {
       throw new IllegalArgumentException(
-          "a conf change entry without data means leaving the joint configuration, but the change is "
+          "a conf change entry without data means leaving the joint configuration, but the change"
+              + " is "
               + change);
     }
     return switch (ChangeCalculator.apply(state.configuration(), change)) {
@@ -122,7 +123,7 @@ final class ProposalHandler {
     leader.poke();
   }
 
-  Configuration applyConfChange(MembershipChange change) {
+  ConfState applyConfChange(MembershipChange change) {
     if (log.isInstalling()) {
       // The entry was handed out before a snapshot whose configuration already includes it.
       return state.configuration();

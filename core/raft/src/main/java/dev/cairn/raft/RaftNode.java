@@ -5,7 +5,7 @@ import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.HardState;
 import dev.cairn.raft.log.LogView;
 import dev.cairn.raft.log.RaftLog;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import dev.cairn.raft.membership.MembershipChange;
 import dev.cairn.raft.progress.PeerProgress;
 import dev.cairn.raft.progress.Progress;
@@ -20,7 +20,7 @@ import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 
 /// One peer of a Raft group, like etcd's `RawNode`: the application calls it and processes its
-/// [Output]. This is the module's entry point and only dispatches.
+/// [Ready]. This is the module's entry point and only dispatches.
 ///
 /// ## The loop
 ///
@@ -74,8 +74,8 @@ import java.util.function.Predicate;
 ///
 /// The initial peers start at [RaftConfig#INITIAL_TERM] and [RaftConfig#INITIAL_INDEX], with an
 /// empty log from index 6 and the same configuration. A peer added later starts with
-/// [HardState#NEW], index 0 and [Configuration#EMPTY]; it follows any leader and never campaigns
-/// before it has a snapshot.
+/// [HardState#NEW], index 0 and [ConfState#EMPTY]; it follows any leader and never campaigns before
+/// it has a snapshot.
 ///
 /// Not thread-safe. Violating this contract throws and leaves the node unusable.
 public final class RaftNode {
@@ -107,7 +107,7 @@ public final class RaftNode {
       RaftConfig config,
       long self,
       HardState hardState,
-      Configuration configuration,
+      ConfState configuration,
       long applied,
       LogView log,
       ElectionJitter jitter) {
@@ -155,7 +155,7 @@ public final class RaftNode {
 
   /// Applies a committed conf change and returns the new configuration. Does nothing while a
   /// snapshot is being installed, since its configuration is already in effect.
-  public Configuration applyChange(MembershipChange change) {
+  public ConfState applyChange(MembershipChange change) {
     return proposals.applyConfChange(change);
   }
 
@@ -259,7 +259,7 @@ public final class RaftNode {
   }
 
   /// Returns the work accumulated since the last output.
-  public Output takeOutput() {
+  public Ready takeOutput() {
     sendPending();
     return state
         .out()
@@ -450,7 +450,7 @@ public final class RaftNode {
   }
 
   /// The current membership.
-  public Configuration configuration() {
+  public ConfState configuration() {
     return state.configuration();
   }
 

@@ -1,6 +1,6 @@
 package dev.cairn.raft;
 
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import dev.cairn.raft.role.RoleKind;
 import java.util.List;
 
@@ -26,6 +26,6 @@ public record Status(
     long applied,
     long persisted,
     long lastIndex,
-    Configuration configuration,
+    ConfState configuration,
     long transferTarget,
     List<PeerStatus> peers) {}

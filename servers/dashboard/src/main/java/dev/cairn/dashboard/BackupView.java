@@ -1,7 +1,7 @@
 package dev.cairn.dashboard;
 
 import dev.cairn.base.tso.Timestamps;
-import dev.cairn.net.placement.LogTaskState;
+import dev.cairn.rpc.placement.LogTaskState;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;

@@ -2,9 +2,9 @@ package dev.cairn.dashboard;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.tso.Timestamps;
-import dev.cairn.net.placement.ClientBlocks;
 import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.cluster.StoreMeta;
+import dev.cairn.rpc.placement.ClientBlocks;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.cairn.dashboard;
 
-import dev.cairn.net.placement.FeedTotals;
+import dev.cairn.rpc.placement.FeedTotals;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package dev.cairn.dashboard;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.cairn.net.placement.JobLog;
+import dev.cairn.rpc.placement.JobLog;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.cairn.dashboard;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.dashboard.history.StoreSeries;
-import dev.cairn.net.placement.RequestTotals;
+import dev.cairn.rpc.placement.RequestTotals;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

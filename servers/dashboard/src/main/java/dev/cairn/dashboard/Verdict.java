@@ -1,7 +1,7 @@
 package dev.cairn.dashboard;
 
-import dev.cairn.net.placement.LogTaskState;
 import dev.cairn.pd.cluster.StoreInfo;
+import dev.cairn.rpc.placement.LogTaskState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

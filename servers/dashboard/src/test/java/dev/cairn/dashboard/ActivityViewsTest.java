@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.ByteString;
 import dev.cairn.dashboard.history.StoreSeries.Measure;
-import dev.cairn.net.placement.RequestTotals;
+import dev.cairn.rpc.placement.RequestTotals;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -44,7 +44,8 @@ final class ActivityViewsTest {
     assertThat(cluster.verdict())
         .containsExactly(
             "degraded",
-            "Store 2 is overloaded: it shed 1,250 requests in the last minute; bottleneck: memory (1,200), disk (50)");
+            "Store 2 is overloaded: it shed 1,250 requests in the last minute; bottleneck: memory"
+                + " (1,200), disk (50)");
     assertThat(cluster.overview().stores()).isEqualTo(new OverviewView.Nodes(4, 4));
 
     cluster.pass(Duration.ofSeconds(16));
@@ -123,7 +124,8 @@ final class ActivityViewsTest {
     assertThat(cluster.verdict())
         .containsExactly(
             "degraded",
-            "Transaction 7 of the client 'shop' has been blocking others for 15 s; see 'cairn ctl clients'");
+            "Transaction 7 of the client 'shop' has been blocking others for 15 s; see 'cairn ctl"
+                + " clients'");
     var view = cluster.views.overview().clients();
     assertThat(view.answer(request("")).locks()).map(row -> row.key().text()).containsOnly("alice");
     assertThat(view.answer(ViewCluster.redacted("")).locks())

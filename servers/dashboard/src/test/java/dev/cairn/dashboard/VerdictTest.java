@@ -10,8 +10,6 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.Peer;
-import dev.cairn.net.placement.FeedTotals;
-import dev.cairn.net.tls.Tls;
 import dev.cairn.pd.api.tls.PdTls;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreLoad;
@@ -21,6 +19,8 @@ import dev.cairn.pd.schedule.rule.PlacementRule;
 import dev.cairn.pd.schedule.scheduler.SchedulerType;
 import dev.cairn.pd.service.backupschedule.ScheduleStatus;
 import dev.cairn.pd.tolerance.FaultTolerance.Survival;
+import dev.cairn.rpc.placement.FeedTotals;
+import dev.cairn.rpc.tls.Tls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -311,7 +311,8 @@ final class VerdictTest {
     assertThat(cluster.verdict())
         .containsExactly(
             "healthy",
-            "Store 1 is healthy, but its machine's CPU is at more than 95 %, for 600 s, so PD gives it no more leaders or replicas");
+            "Store 1 is healthy, but its machine's CPU is at more than 95 %, for 600 s, so PD gives"
+                + " it no more leaders or replicas");
   }
 
   @Test
@@ -429,7 +430,8 @@ final class VerdictTest {
     assertThat(cluster.verdict())
         .containsExactly(
             "fenced",
-            "Keyspace shop refuses writes (standby), until 'cairn replicate --cut-over' makes it the primary");
+            "Keyspace shop refuses writes (standby), until 'cairn replicate --cut-over' makes it"
+                + " the primary");
 
     cluster.fences =
         FenceSet.newBuilder()
@@ -439,7 +441,8 @@ final class VerdictTest {
     assertThat(cluster.verdict())
         .startsWith(
             "degraded",
-            "The cluster refuses writes (cut-over), and also reads; its clients must use the new primary");
+            "The cluster refuses writes (cut-over), and also reads; its clients must use the new"
+                + " primary");
   }
 
   @Test

@@ -2,7 +2,7 @@ package dev.cairn.embedded;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.client.routing.KeyCodec;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import java.io.Serializable;
 import java.util.Arrays;
 import java.util.Objects;

@@ -306,7 +306,7 @@ final class DeadTransactionTest {
     }
 
     @Override
-    public Optional<Led> region(Key stored) {
+    public Optional<RegionLeader> region(Key stored) {
       return cluster.region(stored);
     }
 
@@ -316,7 +316,7 @@ final class DeadTransactionTest {
     }
 
     @Override
-    public void atOnce(List<Runnable> tasks) {
+    public void runInParallel(List<Runnable> tasks) {
       tasks.forEach(Runnable::run);
     }
 

@@ -9,7 +9,7 @@ import static org.awaitility.Awaitility.await;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.error.UndeterminedException;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

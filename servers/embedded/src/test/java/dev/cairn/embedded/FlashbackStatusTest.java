@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;

@@ -495,7 +495,7 @@ final class WatchTest {
     }
 
     @Override
-    public Optional<Led> region(Key stored) {
+    public Optional<RegionLeader> region(Key stored) {
       return cluster.region(stored);
     }
 
@@ -505,8 +505,8 @@ final class WatchTest {
     }
 
     @Override
-    public void atOnce(List<Runnable> tasks) {
-      cluster.atOnce(tasks);
+    public void runInParallel(List<Runnable> tasks) {
+      cluster.runInParallel(tasks);
     }
 
     @Override

@@ -318,7 +318,7 @@ public final class TxnScheduler {
       } catch (CorruptDataException corrupt) {
         reject(RegionError.ServerBusy.of(corrupt));
       } catch (RequestRefusedException refused) {
-        if (refused.error() instanceof RegionError.AnswerTooLarge(_, long limit)) {
+        if (refused.error() instanceof RegionError.ResponseTooLarge(_, long limit)) {
           var response = command.errorResponse(KeyErrors.responseTooLarge(limit));
           finish(new TxnOutcome.Completed<>(response), List.of());
         } else {

@@ -3,11 +3,11 @@ package dev.cairn.pd;
 import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.net.tls.TlsConfig;
 import dev.cairn.pd.config.PdConfigExtension;
 import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.config.ScheduleConfig;
 import dev.cairn.pd.health.HealthConfig;
+import dev.cairn.rpc.tls.TlsConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -58,7 +58,8 @@ public record PdConfig(
         mergedBytes == 0 || mergedBytes >= 1024,
         "max-merge-region-size is "
             + mergedBytes
-            + " bytes, too small to merge any Region: give the size with a unit, such as \"54MiB\"");
+            + " bytes, too small to merge any Region: give the size with a unit, such as"
+            + " \"54MiB\"");
     require(tsoWindow.toMillis() >= 1, "tso-save-interval must be at least 1 ms");
   }
 

@@ -3,7 +3,7 @@ package dev.cairn.pd;
 import dev.cairn.base.env.Disk;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.net.channel.HostPort;
+import dev.cairn.rpc.channel.HostPort;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

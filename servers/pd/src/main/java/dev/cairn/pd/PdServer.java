@@ -17,13 +17,11 @@ import dev.cairn.engine.rocks.RocksOptions;
 import dev.cairn.net.access.AccessControl;
 import dev.cairn.net.access.OwnCertificate;
 import dev.cairn.net.access.PermissionTable;
-import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.debug.DebugRoutes;
 import dev.cairn.net.debug.DiagnosticsService;
-import dev.cairn.net.placement.BackgroundMarker;
 import dev.cairn.net.ready.CertificateChecks;
-import dev.cairn.net.ready.Grade;
 import dev.cairn.net.ready.Readiness;
+import dev.cairn.net.ready.ReadinessLevel;
 import dev.cairn.net.ready.ReadyCheck;
 import dev.cairn.net.ready.ReadyMetrics;
 import dev.cairn.net.ready.ReadyRoutes;
@@ -33,7 +31,6 @@ import dev.cairn.net.status.RuntimeMetrics;
 import dev.cairn.net.status.StatusRoute;
 import dev.cairn.net.status.StatusRoutes;
 import dev.cairn.net.status.TlsRoute;
-import dev.cairn.net.tls.Tls;
 import dev.cairn.net.warmup.WarmUp;
 import dev.cairn.pd.api.admission.ShedQueries;
 import dev.cairn.pd.api.admission.SlowQueryExecutor;
@@ -69,6 +66,9 @@ import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.service.tso.TsoAllocator;
 import dev.cairn.pd.service.tso.TsoClock;
 import dev.cairn.pd.tolerance.FaultToleranceMonitor;
+import dev.cairn.rpc.channel.HostPort;
+import dev.cairn.rpc.placement.BackgroundMarker;
+import dev.cairn.rpc.tls.Tls;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -353,7 +353,7 @@ public final class PdServer implements AutoCloseable {
     if (!own.problem().isEmpty()) {
       log.atError().addKeyValue("reason", own.problem()).log("TLS connections will fail");
     }
-    return CertificateChecks.of(own, Grade.ADVISORY, env.clock());
+    return CertificateChecks.of(own, ReadinessLevel.ADVISORY, env.clock());
   }
 
   private static List<ReadyCheck> readinessChecks(

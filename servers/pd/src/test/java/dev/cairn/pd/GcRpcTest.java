@@ -12,7 +12,7 @@ import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.testing.OffsetClock;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.net.placement.FeedTotals;
+import dev.cairn.rpc.placement.FeedTotals;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.URI;

@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
-import dev.cairn.net.channel.ChannelPool;
-import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.port.FreePorts;
+import dev.cairn.rpc.channel.ChannelPool;
+import dev.cairn.rpc.channel.EventLoops;
 import io.grpc.Channel;
 import java.io.IOException;
 import java.net.URI;

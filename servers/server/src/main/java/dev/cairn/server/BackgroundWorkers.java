@@ -6,7 +6,7 @@ import dev.cairn.base.format.FormatGate;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.mvcc.gc.GcRunner;
 import dev.cairn.mvcc.resolved.ResolvedTsAdvancer;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import dev.cairn.server.extension.Teardown;
 import dev.cairn.server.index.ScanSpeed;
 import dev.cairn.server.pd.GcSafePointSource;

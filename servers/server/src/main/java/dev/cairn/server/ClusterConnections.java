@@ -2,13 +2,13 @@ package dev.cairn.server;
 
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loops;
-import dev.cairn.net.channel.ChannelPool;
-import dev.cairn.net.channel.EventLoops;
-import dev.cairn.net.placement.PdClient;
-import dev.cairn.net.placement.PdClientConfig;
 import dev.cairn.net.revocation.RevocationExchange;
 import dev.cairn.net.revocation.Revocations;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.channel.ChannelPool;
+import dev.cairn.rpc.channel.EventLoops;
+import dev.cairn.rpc.placement.PdClient;
+import dev.cairn.rpc.placement.PdClientConfig;
+import dev.cairn.rpc.tls.Tls;
 import dev.cairn.server.extension.Teardown;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,7 +1,7 @@
 package dev.cairn.server;
 
 import dev.cairn.net.access.AccessControl;
-import dev.cairn.net.channel.HostPort;
+import dev.cairn.rpc.channel.HostPort;
 import dev.cairn.server.pd.ClockReporter;
 import dev.cairn.server.pd.PdHeartbeatStatus;
 import dev.cairn.server.pd.StoreFormat;

@@ -9,7 +9,7 @@ import dev.cairn.multiraft.transport.grpc.RaftReceiver;
 import dev.cairn.multiraft.transport.grpc.Recipient;
 import dev.cairn.multiraft.transport.grpc.SnapshotLimits;
 import dev.cairn.mvcc.replica.ReplicaReadLockChecker;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import dev.cairn.server.admission.SnapshotRate;
 import dev.cairn.server.config.ComponentConfigs;
 import dev.cairn.server.corruption.CorruptFileRepair;

@@ -8,7 +8,7 @@ import dev.cairn.mvcc.concurrency.ValueLatchingKv;
 import dev.cairn.mvcc.history.BreakRecorder;
 import dev.cairn.mvcc.history.BreakRecordingKv;
 import dev.cairn.mvcc.record.PairClassifier;
-import dev.cairn.net.placement.BreakClient;
+import dev.cairn.rpc.placement.BreakClient;
 import dev.cairn.server.admission.MemoryAdmission;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.admission.StoreAdmission;

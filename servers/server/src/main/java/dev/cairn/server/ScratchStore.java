@@ -5,7 +5,7 @@ import dev.cairn.base.format.FormatLevel;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.multiraft.transport.AddressBook;
-import dev.cairn.net.channel.EventLoops;
+import dev.cairn.rpc.channel.EventLoops;
 import dev.cairn.server.config.ComponentConfigs;
 import dev.cairn.server.extension.Teardown;
 import dev.cairn.server.grpc.InFlightRequests;

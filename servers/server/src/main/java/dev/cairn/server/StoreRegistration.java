@@ -2,9 +2,9 @@ package dev.cairn.server;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.net.channel.HostPort;
-import dev.cairn.net.placement.PdClient;
-import dev.cairn.net.placement.StoreLookup;
+import dev.cairn.rpc.channel.HostPort;
+import dev.cairn.rpc.placement.PdClient;
+import dev.cairn.rpc.placement.StoreLookup;
 import dev.cairn.server.config.StoreServerConfig;
 import java.io.IOException;
 import java.util.TreeMap;

@@ -5,9 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.net.ready.Finding;
-import dev.cairn.net.testing.FakePd;
+import dev.cairn.net.ready.CheckResult;
 import dev.cairn.net.warmup.WarmUp;
+import dev.cairn.rpc.testing.FakePd;
 import dev.cairn.server.config.StoreServerConfig;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -41,7 +41,7 @@ final class StoreWarmUpTest {
               assertThat(Thread.getAllStackTraces().keySet())
                   .noneMatch(thread -> thread.getName().startsWith("warm-up")));
 
-      assertThat(warmUp.check().look()).isEqualTo(Finding.unless("", Map.of("rounds", 1)));
+      assertThat(warmUp.check().look()).isEqualTo(CheckResult.unless("", Map.of("rounds", 1)));
       assertThat(store.fatal()).isNotDone();
       assertThat(env.disk().list(directory)).noneMatch(name -> name.contains("warm-up"));
     }

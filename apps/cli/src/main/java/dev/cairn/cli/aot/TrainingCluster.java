@@ -1,7 +1,7 @@
 package dev.cairn.cli.aot;
 
 import dev.cairn.cli.raw.ClusterFlags;
-import dev.cairn.net.tls.TlsConfig;
+import dev.cairn.rpc.tls.TlsConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

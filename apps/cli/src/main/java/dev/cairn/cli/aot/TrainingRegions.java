@@ -3,7 +3,7 @@ package dev.cairn.cli.aot;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.embedded.internal.ReadinessWaiter;
 import dev.cairn.net.http.JsonHttpClient;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import dev.cairn.tools.io.ErrorLine;
 import dev.cairn.tools.io.PdHttpClient;
 import java.time.Duration;

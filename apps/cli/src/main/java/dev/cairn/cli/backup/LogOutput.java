@@ -7,7 +7,7 @@ import dev.cairn.base.tso.Timestamps;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.cli.terminal.TimeArgument;
-import dev.cairn.net.placement.LogTaskState;
+import dev.cairn.rpc.placement.LogTaskState;
 import dev.cairn.tools.io.PdHttpClient;
 import java.time.Duration;
 import java.time.ZoneId;

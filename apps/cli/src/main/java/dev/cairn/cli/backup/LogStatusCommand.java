@@ -12,7 +12,7 @@ import dev.cairn.base.config.DurationText;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CliCommand;
-import dev.cairn.net.placement.LogTaskState;
+import dev.cairn.rpc.placement.LogTaskState;
 import dev.cairn.tools.io.TextTable;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +31,8 @@ import picocli.CommandLine.Option;
     name = "status",
     description = {
       "Shows the task and each store's progress, or with --storage what a log contains.",
-      "Exits with 1 if the task is paused, stalled, failing or failed. With --storage, it reads every file, and exits with 1 if the log has ended or a file is missing or damaged."
+      "Exits with 1 if the task is paused, stalled, failing or failed. With --storage, it reads"
+          + " every file, and exits with 1 if the log has ended or a file is missing or damaged."
     })
 final class LogStatusCommand extends CliCommand {
   @Mixin private final ClusterFlags cluster = new ClusterFlags();

@@ -22,7 +22,7 @@ import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.cli.terminal.TimeArgument;
 import dev.cairn.net.http.JsonHttpClient;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import dev.cairn.tools.io.PdHttpClient;
 import java.time.Duration;
 import java.time.ZoneId;
@@ -49,7 +49,8 @@ final class RestoreFlags {
       names = {"--into-prefix", "--prefix"},
       paramLabel = "PREFIX",
       description =
-          "Put this prefix in front of every restored key, to restore beside existing data. \\xHH stands for any byte. In API V2 the prefix follows the keyspace id.")
+          "Put this prefix in front of every restored key, to restore beside existing data. \\xHH"
+              + " stands for any byte. In API V2 the prefix follows the keyspace id.")
   private @Nullable String prefix;
 
   @Option(
@@ -67,13 +68,15 @@ final class RestoreFlags {
   @Option(
       names = "--force-timestamp",
       description =
-          "Advance PD's timestamp past the backup even if that is more than a day ahead. This cannot be undone.")
+          "Advance PD's timestamp past the backup even if that is more than a day ahead. This"
+              + " cannot be undone.")
   private boolean forceTimestamp;
 
   @Option(
       names = "--overwrite",
       description =
-          "When continuing an interrupted restore, discard what clients have written to the target since it began.")
+          "When continuing an interrupted restore, discard what clients have written to the target"
+              + " since it began.")
   private boolean overwrite;
 
   @Option(names = "--json", description = "Print the result as JSON.")
@@ -175,8 +178,9 @@ final class RestoreFlags {
         && options.onlyPrefix().isEmpty()
         && new FilteredSource(source, new PrefixFilter(into)).hasKeys()) {
       console.note(
-          ("warning: the backup itself has keys under \"%s\". This command selects no keys: it restores all, with that prefix added."
-                  + " To get those keys back, use 'cairn undo'; to copy only them, add --only-prefix")
+          ("warning: the backup itself has keys under \"%s\". This command selects no keys: it"
+               + " restores all, with that prefix added. To get those keys back, use 'cairn undo';"
+               + " to copy only them, add --only-prefix")
               .formatted(Printable.of(into.bytes())));
     }
   }

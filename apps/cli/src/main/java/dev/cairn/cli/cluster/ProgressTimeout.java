@@ -4,7 +4,7 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.cluster.plan.Instance;
 import dev.cairn.cluster.plan.Observation;
 import dev.cairn.cluster.plan.Step;
-import dev.cairn.net.channel.Deadline;
+import dev.cairn.rpc.channel.Deadline;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;

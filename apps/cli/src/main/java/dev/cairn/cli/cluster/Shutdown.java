@@ -8,7 +8,7 @@ import dev.cairn.cluster.plan.Instance;
 import dev.cairn.cluster.plan.Observation;
 import dev.cairn.cluster.plan.Server;
 import dev.cairn.cluster.ssh.SshPlatform;
-import dev.cairn.net.channel.Deadline;
+import dev.cairn.rpc.channel.Deadline;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -23,7 +23,8 @@ record Shutdown(SshPlatform platform, Controller controller, Observation seen) {
     var foreign = listening(seen.missing());
     if (!foreign.isEmpty()) {
       throw TopologyCommand.failure(
-          "these servers answer, but are not installed where the topology says, so nothing was stopped; check 'directory': "
+          "these servers answer, but are not installed where the topology says, so nothing was"
+              + " stopped; check 'directory': "
               + foreign);
     }
   }

@@ -7,8 +7,8 @@ import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.internal.RemoteTxnCluster;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.txn.TxnAborter;
-import dev.cairn.net.placement.PdClient;
-import dev.cairn.net.txn.LockInfos;
+import dev.cairn.rpc.placement.PdClient;
+import dev.cairn.rpc.txn.LockInfos;
 import dev.cairn.tools.io.ErrorLine;
 import java.util.List;
 import java.util.OptionalLong;
@@ -64,7 +64,8 @@ final class AbortCtl extends CtlSubcommand {
     }
     return hasSeenPrimary
         ? "is aborted; none of its writes took effect"
-        : "has lost the locks that were found, but its primary lock was not among them; it is aborted unless its client had already given them up";
+        : "has lost the locks that were found, but its primary lock was not among them; it is"
+              + " aborted unless its client had already given them up";
   }
 
   /// A pessimistic lock on another key may name a primary key that its client no longer uses.

@@ -3,7 +3,7 @@ package dev.cairn.cli.ctl;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import java.util.List;
 import java.util.function.Predicate;
 import kvproto.cairnpb.StoreClientsGrpc;
@@ -28,7 +28,8 @@ final class BlockSync {
     var answers = stores.answers();
     if (refuses && !answers.stream().allMatch(SyncBlocksResponse::hasIsKeyspaceRefused)) {
       throw failure(
-          "PD has the change, but stores of release 0.5 ignore keyspace states, and block only reads and writes; it takes full effect when all stores are upgraded");
+          "PD has the change, but stores of release 0.5 ignore keyspace states, and block only"
+              + " reads and writes; it takes full effect when all stores are upgraded");
     }
     if (answers.stream().anyMatch(answer -> isRefused.test(answer) != refuses)) {
       throw failure("another command has just changed it again");

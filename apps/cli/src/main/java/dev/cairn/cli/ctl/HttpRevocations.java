@@ -2,10 +2,10 @@ package dev.cairn.cli.ctl;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.net.revocation.RevocationRoute;
 import dev.cairn.net.revocation.RevokedKeys;
+import dev.cairn.rpc.channel.HostPort;
 import dev.cairn.tools.replicate.ClusterRevocations;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static dev.cairn.net.pdapi.KeyspaceResponse.ROUTE;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.net.pdapi.KeyspaceResponse;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import dev.cairn.tools.io.KeyspaceCreator;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
@@ -66,7 +66,8 @@ final class KeyspaceCtl extends CtlSubcommand {
         names = "--id",
         paramLabel = "ID",
         description =
-            "The id that the keyspace has in another cluster or in a backup. It gets any keys and roles that have this id. Default: the next id.")
+            "The id that the keyspace has in another cluster or in a backup. It gets any keys and"
+                + " roles that have this id. Default: the next id.")
     private @Nullable Integer id;
 
     @Override
@@ -85,9 +86,10 @@ final class KeyspaceCtl extends CtlSubcommand {
       description = {
         "Changes the state of a keyspace.",
         "",
-        "A keyspace switches between enabled and disabled. A disabled one can become archived,"
-            + " and an archived one tombstone, which is final. Stores refuse the clients of a keyspace that is not enabled."
-            + " The command exits with 0 once every store has confirmed the state."
+        "A keyspace switches between enabled and disabled. A disabled one can become archived, and"
+            + " an archived one tombstone, which is final. Stores refuse the clients of a keyspace"
+            + " that is not enabled. The command exits with 0 once every store has confirmed the"
+            + " state."
       })
   static final class Set extends PdChangeCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Keyspace name.")

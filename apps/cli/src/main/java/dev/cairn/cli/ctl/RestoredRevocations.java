@@ -4,8 +4,8 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.net.revocation.RevokedKeys;
-import dev.cairn.net.tls.KeyHashes;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.tls.KeyHashes;
+import dev.cairn.rpc.tls.Tls;
 import java.util.ArrayList;
 import java.util.List;
 

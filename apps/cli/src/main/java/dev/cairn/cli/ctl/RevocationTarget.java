@@ -4,8 +4,8 @@ import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.access.CertificateNames;
-import dev.cairn.net.tls.Credentials;
-import dev.cairn.net.tls.KeyHashes;
+import dev.cairn.rpc.tls.Credentials;
+import dev.cairn.rpc.tls.KeyHashes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +48,8 @@ record RevocationTarget(String key, String name, boolean isForClients) {
           ErrorCode.CONFIG_INVALID,
           file
               + (leaves.isEmpty()
-                  ? " is a CA, which cannot be revoked; replace it, and remove it from every CA file"
+                  ? " is a CA, which cannot be revoked; replace it, and remove it from every CA"
+                        + " file"
                   : " has several certificates; revoke one at a time"));
     }
     var leaf = leaves.getFirst();

@@ -6,10 +6,10 @@ import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.net.http.JsonHttpClient;
-import dev.cairn.net.placement.AccessTokens;
-import dev.cairn.net.placement.HttpServerList;
 import dev.cairn.net.revocation.RevokedKeys;
-import dev.cairn.net.tls.KeyHashes;
+import dev.cairn.rpc.placement.AccessTokens;
+import dev.cairn.rpc.placement.HttpServerList;
+import dev.cairn.rpc.tls.KeyHashes;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,11 +27,13 @@ import picocli.CommandLine.Parameters;
     description = "Makes a cluster refuse a certificate's key, and closes its connections.",
     footer = {
       "",
-      "This cannot be undone. It succeeds only if every server has confirmed, and is safe to repeat."
+      "This cannot be undone. It succeeds only if every server has confirmed, and is safe to"
+          + " repeat."
     })
 public final class RevokeCommand extends CliCommand {
   private static final String HOW_TO_REPLACE =
-      "Replace it first: 'cairn cert renew NAME' makes a new key, and 'cairn cluster apply' or a copy of the files gives it to a server. Then revoke the old file in ";
+      "Replace it first: 'cairn cert renew NAME' makes a new key, and 'cairn cluster apply' or a"
+          + " copy of the files gives it to a server. Then revoke the old file in ";
 
   @Mixin private final ClusterFlags cluster = new ClusterFlags();
 

@@ -8,7 +8,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.KeyText;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -89,7 +89,8 @@ final class SplitCtl extends CtlSubcommand {
   @Option(
       names = "--repair",
       description =
-          "Split on both sides of every bound that transactional clients cannot decode, so that they can use the keys around it.")
+          "Split on both sides of every bound that transactional clients cannot decode, so that"
+              + " they can use the keys around it.")
   private boolean repair;
 
   @Override

@@ -3,7 +3,7 @@ package dev.cairn.cli.ctl;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.net.channel.HostPort;
+import dev.cairn.rpc.channel.HostPort;
 import dev.cairn.tools.io.PdHttpClient;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.cli.terminal.TimeArgument;
 import dev.cairn.cli.terminal.TimeFlag;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import dev.cairn.tools.io.TextTable;
 import java.time.Instant;
 import java.time.ZoneId;

@@ -5,7 +5,7 @@ import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.raw.RawCommand;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.net.http.JsonHttpClient;
-import dev.cairn.net.tls.TlsConfig;
+import dev.cairn.rpc.tls.TlsConfig;
 import dev.cairn.tools.replicate.Site;
 import java.time.Duration;
 import java.util.Collections;

@@ -5,7 +5,7 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.net.placement.FunctionCatalogClient;
+import dev.cairn.rpc.placement.FunctionCatalogClient;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;

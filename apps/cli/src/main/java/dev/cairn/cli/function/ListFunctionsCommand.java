@@ -4,7 +4,7 @@ import dev.cairn.base.config.ByteSize;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.net.placement.FunctionCatalogClient;
+import dev.cairn.rpc.placement.FunctionCatalogClient;
 import dev.cairn.tools.io.TextTable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -11,8 +11,8 @@ import dev.cairn.cli.terminal.Exit;
 import dev.cairn.http.HttpApiConfig;
 import dev.cairn.http.HttpApiServer;
 import dev.cairn.net.access.PlaintextCheck;
-import dev.cairn.net.channel.HostPort;
-import dev.cairn.net.tls.TlsConfig;
+import dev.cairn.rpc.channel.HostPort;
+import dev.cairn.rpc.tls.TlsConfig;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +25,8 @@ import picocli.CommandLine.Option;
     name = "http",
     sortOptions = false,
     description =
-        "Serves the HTTP/JSON API. With a certificate of the role proxy it uses TLS and authenticates its callers; otherwise it listens only on loopback.")
+        "Serves the HTTP/JSON API. With a certificate of the role proxy it uses TLS and"
+            + " authenticates its callers; otherwise it listens only on loopback.")
 @SuppressWarnings("FieldCanBeFinal") // picocli sets them
 public final class HttpCommand extends CliCommand {
   private static final PlaintextCheck STATUS_CHECK =
@@ -43,7 +44,8 @@ public final class HttpCommand extends CliCommand {
       names = "--status-addr",
       paramLabel = "HOST:PORT",
       description =
-          "Address for /ready, /livez and /metrics. With it, the server waits for the cluster at its start. Default: none.")
+          "Address for /ready, /livez and /metrics. With it, the server waits for the cluster at"
+              + " its start. Default: none.")
   private @Nullable String statusAddress;
 
   @Option(

@@ -3,7 +3,7 @@ package dev.cairn.cli.http;
 import dev.cairn.base.config.Default;
 import dev.cairn.base.config.LogFileConfig;
 import dev.cairn.http.HttpApiConfig;
-import dev.cairn.net.tls.TlsConfig;
+import dev.cairn.rpc.tls.TlsConfig;
 import java.time.Duration;
 import java.util.List;
 

@@ -8,10 +8,10 @@ import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.CommandGroup;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.net.access.CertificateNames;
-import dev.cairn.net.placement.AccessToken;
-import dev.cairn.net.placement.AccessToken.Creation;
-import dev.cairn.net.placement.AccessTokens;
-import dev.cairn.net.tls.KeyHashes;
+import dev.cairn.rpc.placement.AccessToken;
+import dev.cairn.rpc.placement.AccessToken.Creation;
+import dev.cairn.rpc.placement.AccessTokens;
+import dev.cairn.rpc.tls.KeyHashes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.stream.Stream;
@@ -137,7 +137,8 @@ public final class TokenCommand extends CommandGroup {
   @Command(
       name = "enable",
       description =
-          "Enables a token that a recovery of PD has disabled, and waits 5 s until every HTTP server accepts it.")
+          "Enables a token that a recovery of PD has disabled, and waits 5 s until every HTTP"
+              + " server accepts it.")
   static final class Enable extends CliCommand {
     @Mixin private final ClusterFlags flags = new ClusterFlags();
 

@@ -1,7 +1,7 @@
 package dev.cairn.cli.http;
 
-import dev.cairn.net.placement.AccessToken;
-import dev.cairn.net.placement.AccessTokens;
+import dev.cairn.rpc.placement.AccessToken;
+import dev.cairn.rpc.placement.AccessTokens;
 import dev.cairn.tools.io.TextTable;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -8,9 +8,9 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.server.ConfigSourceBuilder;
 import dev.cairn.cli.server.ListenAddresses;
 import dev.cairn.net.access.PlaintextCheck;
-import dev.cairn.net.channel.HostPort;
 import dev.cairn.pd.PdDialect;
 import dev.cairn.pd.PdSettings;
+import dev.cairn.rpc.channel.HostPort;
 import dev.cairn.server.config.StoreServerConfig;
 import dev.cairn.server.config.TikvDialect;
 import java.nio.file.Path;
@@ -114,7 +114,8 @@ record PlaygroundConfig(
         && (!pd.security().certPath().isEmpty() || configs.getFirst().security().tls().isOn())) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
-          "the playground does not support TLS: remove the certificates from --pd.config and --kv.config, or use 'cairn cluster deploy'");
+          "the playground does not support TLS: remove the certificates from --pd.config and"
+              + " --kv.config, or use 'cairn cluster deploy'");
     }
     ListenAddresses.check(pd.toConfig(), PLAINTEXT_CHECK);
     ListenAddresses.check(configs.getFirst(), PLAINTEXT_CHECK);

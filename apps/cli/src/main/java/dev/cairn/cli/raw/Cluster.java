@@ -2,10 +2,10 @@ package dev.cairn.cli.raw;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.net.channel.ChannelPool;
-import dev.cairn.net.channel.EventLoops;
-import dev.cairn.net.placement.PdClient;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.channel.ChannelPool;
+import dev.cairn.rpc.channel.EventLoops;
+import dev.cairn.rpc.placement.PdClient;
+import dev.cairn.rpc.tls.Tls;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;

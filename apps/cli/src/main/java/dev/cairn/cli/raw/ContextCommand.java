@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.joining;
 
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.net.channel.HostPort;
+import dev.cairn.rpc.channel.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +19,8 @@ import picocli.CommandLine.Option;
     description = {
       "Saves PD's addresses and the TLS files for commands without --pd, or shows them.",
       "",
-      "They are kept in ~/.config/cairn/context, or in the file that CAIRN_CONTEXT names. Servers, drill, bench pd, replicate and pd-recover ignore them.",
+      "They are kept in ~/.config/cairn/context, or in the file that CAIRN_CONTEXT names. Servers,"
+          + " drill, bench pd, replicate and pd-recover ignore them.",
       ""
     })
 public final class ContextCommand extends CliCommand {

@@ -2,8 +2,8 @@ package dev.cairn.cli.recover;
 
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.net.recovery.RecoveryClient;
-import dev.cairn.net.tls.Tls;
-import dev.cairn.net.tls.TlsConfig;
+import dev.cairn.rpc.tls.Tls;
+import dev.cairn.rpc.tls.TlsConfig;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Option;

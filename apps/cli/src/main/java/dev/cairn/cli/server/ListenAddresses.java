@@ -1,9 +1,9 @@
 package dev.cairn.cli.server;
 
 import dev.cairn.net.access.PlaintextCheck;
-import dev.cairn.net.channel.HostPort;
 import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdConfigCheck;
+import dev.cairn.rpc.channel.HostPort;
 import dev.cairn.server.config.StoreServerConfig;
 
 /// Applies a [PlaintextCheck] to the ports of a store or a PD member.

@@ -9,8 +9,8 @@ import dev.cairn.cli.log.LogSetup;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.net.access.AccessControl;
 import dev.cairn.net.access.OwnCertificate;
-import dev.cairn.net.tls.Tls;
-import dev.cairn.net.tls.TlsConfig;
+import dev.cairn.rpc.tls.Tls;
+import dev.cairn.rpc.tls.TlsConfig;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
@@ -27,7 +27,8 @@ public final class ServerFlags {
       names = {"--config", "-C"},
       paramLabel = "FILE",
       description =
-          "TOML configuration file. Flags override it. Stores and PD also read the files of TiKV and its PD.")
+          "TOML configuration file. Flags override it. Stores and PD also read the files of TiKV"
+              + " and its PD.")
   private @Nullable Path config;
 
   @Option(

@@ -9,7 +9,7 @@ import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.routing.KeyCodec;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import dev.cairn.tools.transfer.BulkWriter;
 import dev.cairn.tools.transfer.DataMode;
 import dev.cairn.tools.transfer.Importer;
@@ -32,7 +32,8 @@ import picocli.CommandLine.Parameters;
       "",
       "Existing keys are overwritten, and other keys stay. An import is not atomic; after a"
           + " failure, run it again. Input that 'cairn export' did not write needs --raw or --txn,"
-          + " and lines like {\"key\":\"k\",\"value\":\"v\"}, a JSON array of those, or CSV with the header key,value.",
+          + " and lines like {\"key\":\"k\",\"value\":\"v\"}, a JSON array of those, or CSV with"
+          + " the header key,value.",
       ""
     },
     footer = {
@@ -58,7 +59,8 @@ public final class ImportCommand extends CliCommand {
   @Option(
       names = "--ingest",
       description =
-          "Ingest transactional keys as files, as is done for raw keys. Faster, but it bypasses transactions, so no client may use these keys meanwhile.")
+          "Ingest transactional keys as files, as is done for raw keys. Faster, but it bypasses"
+              + " transactions, so no client may use these keys meanwhile.")
   private boolean ingest;
 
   @Override
@@ -89,7 +91,8 @@ public final class ImportCommand extends CliCommand {
     var ingester = mode == DataMode.RAW || ingest ? PairIngester.open(connection, ingest) : null;
     if (ingester == null && ingest) {
       note(
-          "warning: using ordinary writes; --ingest needs Cairn at format level 3, and the admin role");
+          "warning: using ordinary writes; --ingest needs Cairn at format level 3, and the admin"
+              + " role");
     }
     return ingester == null
         ? Optional.empty()

@@ -44,7 +44,7 @@ public final class GrpcTxnCluster implements TxnCluster, AutoCloseable {
   }
 
   @Override
-  public Optional<Led> region(Key stored) {
+  public Optional<RegionLeader> region(Key stored) {
     return delegate.region(stored);
   }
 
@@ -69,8 +69,8 @@ public final class GrpcTxnCluster implements TxnCluster, AutoCloseable {
   }
 
   @Override
-  public void atOnce(List<Runnable> tasks) {
-    delegate.atOnce(tasks);
+  public void runInParallel(List<Runnable> tasks) {
+    delegate.runInParallel(tasks);
   }
 
   @Override

@@ -37,7 +37,7 @@ record NarratedCluster(TxnCluster delegate, KeyCodec codec, Console console) imp
   }
 
   @Override
-  public Optional<Led> region(Key stored) {
+  public Optional<RegionLeader> region(Key stored) {
     return delegate.region(stored);
   }
 
@@ -69,13 +69,13 @@ record NarratedCluster(TxnCluster delegate, KeyCodec codec, Console console) imp
 
   private static String describeReply(Reply<?> reply) {
     return switch (reply) {
-      case Reply.Answered<?>(GetResponse found) ->
+      case Reply.Response<?>(GetResponse found) ->
           " " + (found.getNotFound() ? "not found" : show(found.getValue()));
-      case Reply.Answered<?>(PrewriteResponse locked) when locked.getErrorsCount() > 0 ->
+      case Reply.Response<?>(PrewriteResponse locked) when locked.getErrorsCount() > 0 ->
           " - rejected";
-      case Reply.Answered<?> _ -> "";
+      case Reply.Response<?> _ -> "";
       case Reply.NotSent<?> _ -> " - store unreachable";
-      case Reply.Lost<?> _ -> " - no response";
+      case Reply.NoResponse<?> _ -> " - no response";
     };
   }
 
@@ -98,7 +98,7 @@ record NarratedCluster(TxnCluster delegate, KeyCodec codec, Console console) imp
 
   /// Runs the tasks in order, so that the output is readable.
   @Override
-  public void atOnce(List<Runnable> tasks) {
+  public void runInParallel(List<Runnable> tasks) {
     tasks.forEach(Runnable::run);
   }
 

@@ -11,7 +11,7 @@ import dev.cairn.client.Range;
 import dev.cairn.client.WatchOptions;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.mvcc.record.StoredKeys;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import kvproto.cairnpb.RestoreGrpc;

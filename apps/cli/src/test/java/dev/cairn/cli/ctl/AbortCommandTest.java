@@ -14,7 +14,7 @@ import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.embedded.EmbeddedCluster;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;

@@ -15,7 +15,7 @@ import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.internal.WriteFence;
 import dev.cairn.client.internal.WriteFences;
 import dev.cairn.embedded.EmbeddedCluster;
-import dev.cairn.net.tls.TlsConfig;
+import dev.cairn.rpc.tls.TlsConfig;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;

@@ -19,7 +19,7 @@ import dev.cairn.client.internal.WriteFence;
 import dev.cairn.client.internal.WriteFences;
 import dev.cairn.embedded.EmbeddedCluster;
 import dev.cairn.net.http.JsonHttpClient;
-import dev.cairn.net.placement.PdCall;
+import dev.cairn.rpc.placement.PdCall;
 import dev.cairn.tools.io.PdHttpClient;
 import java.io.IOException;
 import java.io.StringWriter;

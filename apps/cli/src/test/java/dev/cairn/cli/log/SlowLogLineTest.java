@@ -9,7 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.env.SystemEnv;
-import dev.cairn.engine.replicated.Stages;
+import dev.cairn.engine.replicated.TimeDetails;
 import dev.cairn.server.trace.CompletedRequest;
 import dev.cairn.server.trace.SlowLog;
 import java.time.Duration;
@@ -22,7 +22,7 @@ final class SlowLogLineTest {
 
   private static ILoggingEvent logSlowPut() {
     var put = RawPutRequest.newBuilder().setKey(ByteString.copyFromUtf8("order/1")).build();
-    var stages = new Stages(SystemEnv.create().clock());
+    var stages = new TimeDetails(SystemEnv.create().clock());
     var request =
         new CompletedRequest(
             "raw_put", CLIENT, put, put.getContext(), stages, stages.arrived() + 1);

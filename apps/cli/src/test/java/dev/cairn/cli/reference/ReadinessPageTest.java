@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.net.ready.CertificateChecks;
-import dev.cairn.net.ready.Grade;
+import dev.cairn.net.ready.ReadinessLevel;
 import dev.cairn.net.ready.ReadyCheck;
 import dev.cairn.net.warmup.WarmUp;
 import dev.cairn.pd.monitoring.ready.PdReadinessChecks;
@@ -37,7 +37,7 @@ final class ReadinessPageTest {
             null,
             null,
             null,
-            CertificateChecks.of(null, Grade.ADVISORY, clock),
+            CertificateChecks.of(null, ReadinessLevel.ADVISORY, clock),
             warmUp);
 
     var text = fill(PAGE.template(), "store", StoreChecks.of(store));

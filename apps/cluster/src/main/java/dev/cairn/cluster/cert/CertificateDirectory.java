@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.google.common.hash.Hashing;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.net.tls.TlsConfig;
+import dev.cairn.rpc.tls.TlsConfig;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringReader;
@@ -271,7 +271,8 @@ public record CertificateDirectory(Path path) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
           path
-              + " has ca.key without ca.pem; restore ca.pem, or delete ca.key if it was never used");
+              + " has ca.key without ca.pem; restore ca.pem, or delete ca.key if it was never"
+              + " used");
     }
     if (has(name)) {
       throw new CairnException(

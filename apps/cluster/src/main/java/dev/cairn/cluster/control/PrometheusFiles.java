@@ -6,10 +6,10 @@ import com.google.common.io.Resources;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cluster.plan.Server;
-import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.http.JsonHttpClient;
-import dev.cairn.net.tls.Tls;
-import dev.cairn.net.tls.TlsConfig;
+import dev.cairn.rpc.channel.HostPort;
+import dev.cairn.rpc.tls.Tls;
+import dev.cairn.rpc.tls.TlsConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -119,7 +119,8 @@ public record PrometheusFiles(Topology topology, Path directory, String source) 
     if (topology.certificates() != null) {
       text.append("    scheme: https\n");
       text.append(
-          "    tls_config: {ca_file: ca.pem, cert_file: prometheus.pem, key_file: prometheus.key}\n");
+          "    tls_config: {ca_file: ca.pem, cert_file: prometheus.pem, key_file:"
+              + " prometheus.key}\n");
     }
     text.append("    static_configs:\n");
     topology.servers().stream()

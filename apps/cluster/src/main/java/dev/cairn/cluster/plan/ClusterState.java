@@ -1,6 +1,6 @@
 package dev.cairn.cluster.plan;
 
-import dev.cairn.net.channel.HostPort;
+import dev.cairn.rpc.channel.HostPort;
 import java.util.List;
 import java.util.Optional;
 

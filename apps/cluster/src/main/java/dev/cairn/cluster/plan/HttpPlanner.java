@@ -6,7 +6,7 @@ import static dev.cairn.cluster.plan.Planner.waitFor;
 
 import dev.cairn.cluster.plan.Instance.State;
 import dev.cairn.cluster.plan.Step.Action;
-import dev.cairn.net.channel.HostPort;
+import dev.cairn.rpc.channel.HostPort;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package dev.cairn.cluster.plan;
 
-import dev.cairn.net.channel.HostPort;
+import dev.cairn.rpc.channel.HostPort;
 
 /// A PD member, an HTTP server, or a store other than a tombstone, as PD knows it.
 ///

@@ -2,7 +2,7 @@ package dev.cairn.cluster.plan;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.net.channel.HostPort;
+import dev.cairn.rpc.channel.HostPort;
 
 /// What cannot change about a server once it is installed.
 ///

@@ -1,6 +1,6 @@
 package dev.cairn.cluster.plan;
 
-import dev.cairn.net.channel.HostPort;
+import dev.cairn.rpc.channel.HostPort;
 
 /// What to do next. Every step can be repeated. None deletes files or forces a removal.
 public sealed interface Step {

@@ -16,7 +16,7 @@ import dev.cairn.cluster.ssh.TopologyFile.Settings;
 import dev.cairn.cluster.ssh.TopologyFile.Ssh;
 import dev.cairn.cluster.ssh.TopologyFile.Store;
 import dev.cairn.net.access.AccessControl;
-import dev.cairn.net.channel.HostPort;
+import dev.cairn.rpc.channel.HostPort;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.cluster.cert.AuthorityReplacement.Phase;
-import dev.cairn.net.tls.Credentials;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.tls.Credentials;
+import dev.cairn.rpc.tls.Tls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

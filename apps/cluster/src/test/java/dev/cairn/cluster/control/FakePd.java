@@ -4,7 +4,6 @@ import static java.math.BigInteger.ONE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpServer;
-import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.net.pdapi.MembersResponse;
 import dev.cairn.net.pdapi.MembersResponse.Header;
@@ -16,6 +15,7 @@ import dev.cairn.net.pdapi.StoreResponse;
 import dev.cairn.net.pdapi.StoreResponse.Label;
 import dev.cairn.net.pdapi.StoreResponse.Meta;
 import dev.cairn.net.pdapi.StoreResponse.Status;
+import dev.cairn.rpc.channel.HostPort;
 import dev.cairn.tools.io.PdHttpClient;
 import java.io.IOException;
 import java.net.InetAddress;

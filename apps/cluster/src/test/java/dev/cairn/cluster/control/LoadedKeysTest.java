@@ -9,7 +9,7 @@ import dev.cairn.cluster.plan.ClusterState;
 import dev.cairn.cluster.plan.Registration;
 import dev.cairn.cluster.plan.Server;
 import dev.cairn.cluster.plan.Step;
-import dev.cairn.net.channel.HostPort;
+import dev.cairn.rpc.channel.HostPort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

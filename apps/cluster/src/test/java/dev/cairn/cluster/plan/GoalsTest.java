@@ -7,7 +7,7 @@ import dev.cairn.cluster.plan.Instance.State;
 import dev.cairn.cluster.plan.Server.Kind;
 import dev.cairn.cluster.plan.Step.Act;
 import dev.cairn.cluster.plan.Step.Action;
-import dev.cairn.net.channel.HostPort;
+import dev.cairn.rpc.channel.HostPort;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.cluster.plan.Instance.State;
 import dev.cairn.cluster.plan.Server.Kind;
 import dev.cairn.cluster.plan.Step.Action;
-import dev.cairn.net.channel.HostPort;
+import dev.cairn.rpc.channel.HostPort;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;

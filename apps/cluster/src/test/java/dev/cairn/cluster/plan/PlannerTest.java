@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import dev.cairn.cluster.plan.Instance.State;
 import dev.cairn.cluster.plan.Server.Kind;
 import dev.cairn.cluster.plan.Step.Action;
-import dev.cairn.net.channel.HostPort;
+import dev.cairn.rpc.channel.HostPort;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Random;

@@ -9,7 +9,7 @@ import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.config.Default;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.CairnClientBuilder;
-import dev.cairn.net.tls.TlsConfig;
+import dev.cairn.rpc.tls.TlsConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -12,8 +12,8 @@ import dev.cairn.gateway.mapping.Mapping;
 import dev.cairn.gateway.mapping.Problem;
 import dev.cairn.gateway.storage.Content;
 import dev.cairn.gateway.storage.Inbox;
-import dev.cairn.net.channel.HostPort;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.channel.HostPort;
+import dev.cairn.rpc.tls.Tls;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
@@ -203,7 +203,8 @@ public final class MqttSource implements Connection {
       log.atWarn()
           .addKeyValue("seconds", expirySeconds)
           .log(
-              "the broker limits the session's life; after a longer absence, its messages are lost");
+              "the broker limits the session's life; after a longer absence, its messages are"
+                  + " lost");
     }
   }
 

@@ -3,8 +3,8 @@ package dev.cairn.gateway.source;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.gateway.config.GatewayConfig;
-import dev.cairn.net.tls.Credentials;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.tls.Credentials;
+import dev.cairn.rpc.tls.Tls;
 import java.io.IOException;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
@@ -105,7 +105,8 @@ final class OpcuaClients {
             .orElseThrow(() ->
                 new CairnException(
                     ErrorCode.CONFIG_INVALID,
-                    "opcua.tls.cert-path needs an RSA certificate with a URI among its subject alternative names"));
+                    "opcua.tls.cert-path needs an RSA certificate with a URI among its subject"
+                        + " alternative names"));
     var trusted = new MemoryTrustListManager();
     trusted.setTrustedCertificates(files.authorities());
     var checks =

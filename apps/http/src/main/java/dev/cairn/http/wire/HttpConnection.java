@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.base.config.DurationText;
 import dev.cairn.base.env.Clock;
-import dev.cairn.net.channel.Deadline;
+import dev.cairn.rpc.channel.Deadline;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;

@@ -6,7 +6,7 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loop;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.ReplicatedKv;
-import dev.cairn.engine.replicated.Stages;
+import dev.cairn.engine.replicated.TimeDetails;
 import dev.cairn.engine.replicated.WriteListener;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.server.admission.BottleneckEstimator;
@@ -48,7 +48,7 @@ public final class SimAdmission {
 
   /// Starts a raw write when it is admitted, or refuses it.
   public void write(Context context, Consumer<WriteListener> write, WriteListener done) {
-    var stages = new Stages(clock);
+    var stages = new TimeDetails(clock);
     admission.admit(
         new Demand(context, Demand.Kind.WRITE, "", Demand.Stage.UNKNOWN, 0, 0),
         stages,

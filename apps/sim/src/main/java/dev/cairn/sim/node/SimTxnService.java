@@ -11,7 +11,7 @@ import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.engine.replicated.ReplicatedKv;
-import dev.cairn.engine.replicated.Stages;
+import dev.cairn.engine.replicated.TimeDetails;
 import dev.cairn.mvcc.TxnScheduler;
 import dev.cairn.mvcc.concurrency.MaxTsLimit;
 import dev.cairn.mvcc.concurrency.PessimisticLockTable;
@@ -19,7 +19,7 @@ import dev.cairn.mvcc.concurrency.WaiterManager;
 import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.replica.ReplicaReadLockChecker;
 import dev.cairn.mvcc.resolved.ResolvedTsAdvancer;
-import dev.cairn.net.txn.RequestSources;
+import dev.cairn.rpc.txn.RequestSources;
 import dev.cairn.server.admission.MemoryAdmission;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.admission.StoreAdmission;
@@ -204,7 +204,7 @@ public final class SimTxnService {
     if (handler == null) {
       throw new IllegalArgumentException("unsupported request type: " + request.getClass());
     }
-    new Stages(clock).during(() -> handler.handle(message, callback::accept));
+    new TimeDetails(clock).during(() -> handler.handle(message, callback::accept));
   }
 
   private static Context asVerified(Context context) {

@@ -213,7 +213,7 @@ final class BreakWorkload implements Workload {
     var range = SimBreaks.storedRange(key, key + "~");
     history.beginRemoval(key::equals, now);
     var isLogged = new AtomicBoolean();
-    cluster.atOnce(
+    cluster.runInParallel(
         client.cluster().stores().stream()
             .<Runnable>map(node ->
                 () -> {

@@ -66,7 +66,7 @@ final class BurstWorkload implements Workload {
               (char) ('a' + random.nextInt(client.cluster().topology().regions())) + name + "y");
       tasks.add(() -> calls.add(new Call(keys, write(txn, keys))));
     }
-    cluster.atOnce(tasks);
+    cluster.runInParallel(tasks);
   }
 
   private Outcome write(Transactions txn, List<String> keys) {

@@ -50,7 +50,7 @@ final class GcWorkload implements Workload {
               .setPeer(led.leader());
       var request = ScanLockRequest.newBuilder().setContext(context).setMaxVersion(target).build();
       Reply<ScanLockResponse> reply = cluster.call(led.leader(), request, INTERVAL);
-      if (!(reply instanceof Reply.Answered<ScanLockResponse>(var response))
+      if (!(reply instanceof Reply.Response<ScanLockResponse>(var response))
           || response.hasRegionError()
           || response.hasError()) {
         return;

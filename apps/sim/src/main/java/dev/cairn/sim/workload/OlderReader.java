@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.txn.TxnCluster.Reply;
 import dev.cairn.mvcc.command.TxnProtoConverter;
-import dev.cairn.net.txn.LockInfos;
+import dev.cairn.rpc.txn.LockInfos;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -141,6 +141,6 @@ final class OlderReader {
             .setRegionEpoch(led.region().getRegionEpoch())
             .setPeer(led.leader());
     Reply<R> reply = cluster.call(led.leader(), request.apply(context.build()), TIMEOUT);
-    return reply instanceof Reply.Answered<R>(var response) ? response : null;
+    return reply instanceof Reply.Response<R>(var response) ? response : null;
   }
 }

@@ -105,7 +105,7 @@ final class OverlapWorkload implements Workload {
                 .setLockTtl(TTL_MILLIS)
                 .build(),
             TIMEOUT);
-    return reply instanceof TxnCluster.Reply.Answered<PrewriteResponse>(var response)
+    return reply instanceof TxnCluster.Reply.Response<PrewriteResponse>(var response)
         && !response.hasRegionError()
         && response.getErrorsCount() == 0;
   }

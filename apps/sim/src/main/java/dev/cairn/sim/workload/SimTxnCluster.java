@@ -75,7 +75,7 @@ final class SimTxnCluster implements TxnCluster {
   }
 
   @Override
-  public Optional<Led> region(Key stored) {
+  public Optional<RegionLeader> region(Key stored) {
     return client
         .session()
         .callPd(services -> Optional.ofNullable(services.driver().regionOf(stored)))
@@ -83,11 +83,11 @@ final class SimTxnCluster implements TxnCluster {
         .map(this::led);
   }
 
-  private Led led(RegionInfo info) {
+  private RegionLeader led(RegionInfo info) {
     var leader = info.leader();
     var region = RegionCodec.toProto(info.region());
     replicaRouter.updateRegion(region);
-    return new Led(
+    return new RegionLeader(
         region, leader == null ? Peer.getDefaultInstance() : RegionCodec.toProto(leader));
   }
 
@@ -119,9 +119,9 @@ final class SimTxnCluster implements TxnCluster {
         route.to().getStoreId(),
         () -> reply.get() != null,
         timeout.toNanos());
-    Reply<R> received = Objects.requireNonNullElseGet(reply.get(), Reply.Lost::new);
-    return received instanceof Reply.Answered<R>(var response)
-        ? new Reply.Answered<>(asUpstreamReads(response))
+    Reply<R> received = Objects.requireNonNullElseGet(reply.get(), Reply.NoResponse::new);
+    return received instanceof Reply.Response<R>(var response)
+        ? new Reply.Response<>(asUpstreamReads(response))
         : received;
   }
 
@@ -134,7 +134,7 @@ final class SimTxnCluster implements TxnCluster {
   private <R> void hedge(ReplicaReadRouter.Route second, Consumer<Reply<R>> onReply) {
     Consumer<Reply<R>> ifServed =
         reply -> {
-          if (reply instanceof Reply.Answered<R>(Message response)
+          if (reply instanceof Reply.Response<R>(Message response)
               && !response.hasField(regionErrorField(response))) {
             onReply.accept(reply);
           }
@@ -177,8 +177,8 @@ final class SimTxnCluster implements TxnCluster {
                           response ->
                               respond.accept(
                                   UndeterminedCommits.failure(sent, response) == null
-                                      ? new Reply.Answered<>((R) response)
-                                      : new Reply.Lost<>())));
+                                      ? new Reply.Response<>((R) response)
+                                      : new Reply.NoResponse<>())));
               if (!isServing) {
                 respond.accept(new Reply.NotSent<>());
               }
@@ -229,7 +229,7 @@ final class SimTxnCluster implements TxnCluster {
   }
 
   @Override
-  public void atOnce(List<Runnable> tasks) {
+  public void runInParallel(List<Runnable> tasks) {
     var self = fiber();
     var remaining = new AtomicInteger(tasks.size());
     for (var task : tasks) {

@@ -10,7 +10,7 @@ import dev.cairn.client.internal.transport.StoreTransport;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.Router;
 import dev.cairn.client.routing.Target;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.List;

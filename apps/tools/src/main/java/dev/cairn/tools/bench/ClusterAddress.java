@@ -1,8 +1,8 @@
 package dev.cairn.tools.bench;
 
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.net.channel.EventLoops;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.channel.EventLoops;
+import dev.cairn.rpc.tls.Tls;
 import java.time.Duration;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package dev.cairn.tools.bench;
 
-import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.http.JsonHttpClient;
+import dev.cairn.rpc.channel.HostPort;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;

@@ -1,8 +1,8 @@
 package dev.cairn.tools.bench;
 
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.net.placement.RegionHeartbeats;
-import dev.cairn.net.placement.RequestTotals;
+import dev.cairn.rpc.placement.RegionHeartbeats;
+import dev.cairn.rpc.placement.RequestTotals;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Map;
@@ -108,7 +108,7 @@ final class FakeStore implements RegionHeartbeats.Listener, AutoCloseable {
   }
 
   @Override
-  public void order(RegionHeartbeatResponse order) {
+  public void onOperatorStep(RegionHeartbeatResponse order) {
     if (order.getRegionId() == BARRIER.getRegion().getId()) {
       currentBarrier().complete(null);
     }

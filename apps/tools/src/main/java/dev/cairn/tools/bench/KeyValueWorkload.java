@@ -13,7 +13,7 @@ import dev.cairn.client.routing.PrefixRange;
 import dev.cairn.client.txn.CommitOutcome;
 import dev.cairn.client.txn.Transaction;
 import dev.cairn.client.txn.TxnClient;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import dev.cairn.tools.bench.keys.BenchmarkKeys;
 import dev.cairn.tools.check.ParallelRunner;
 import java.util.ArrayList;

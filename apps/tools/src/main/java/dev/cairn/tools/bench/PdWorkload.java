@@ -3,8 +3,8 @@ package dev.cairn.tools.bench;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.net.channel.EventLoops;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.channel.EventLoops;
+import dev.cairn.rpc.placement.PdClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -48,7 +48,8 @@ public final class PdWorkload implements AutoCloseable {
     if (!PdClient.await(cluster.pd().bootstrap(regions.store(1), regions.bootstrapRegion()))) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,
-          "this PD already has a cluster, which simulated stores would damage; start a new PD without stores");
+          "this PD already has a cluster, which simulated stores would damage; start a new PD"
+              + " without stores");
     }
     var known = stores.stream().map(FakeStore::join).toList();
     every(

@@ -3,7 +3,7 @@ package dev.cairn.tools.bench;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.net.channel.Backoff;
+import dev.cairn.rpc.channel.Backoff;
 import dev.cairn.tools.bench.tpcc.Terminal;
 import dev.cairn.tools.bench.tpcc.TpccTransaction;
 import java.time.Duration;

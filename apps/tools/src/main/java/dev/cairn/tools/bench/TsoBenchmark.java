@@ -1,7 +1,7 @@
 package dev.cairn.tools.bench;
 
 import dev.cairn.base.tso.Timestamps;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Locale;

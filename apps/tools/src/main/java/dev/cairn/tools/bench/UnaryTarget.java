@@ -6,7 +6,7 @@ import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.internal.DefaultKeyspace;
 import dev.cairn.client.internal.RegionRoute;
 import dev.cairn.client.routing.KeyCodec;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import io.grpc.CallOptions;
 import io.grpc.MethodDescriptor;
 import java.util.concurrent.TimeUnit;

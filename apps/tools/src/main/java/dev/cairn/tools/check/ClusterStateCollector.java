@@ -3,7 +3,7 @@ package dev.cairn.tools.check;
 import com.google.protobuf.ByteString;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.engine.metapb.RegionCodec;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import dev.cairn.tools.check.ClusterView.PdRegion;
 import dev.cairn.tools.check.ClusterView.PeerView;
 import dev.cairn.tools.check.ClusterView.StoreView;

@@ -14,7 +14,7 @@ import dev.cairn.client.internal.raw.RawSender;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.RegionLocation;
 import dev.cairn.engine.replicated.Region;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;

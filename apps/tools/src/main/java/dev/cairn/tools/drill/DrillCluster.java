@@ -3,7 +3,7 @@ package dev.cairn.tools.drill;
 import com.google.protobuf.ByteString;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.net.http.JsonHttpClient;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import dev.cairn.tools.io.TempDirectory;
 import java.nio.file.Path;
 import java.time.Duration;

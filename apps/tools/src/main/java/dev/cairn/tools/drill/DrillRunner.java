@@ -2,7 +2,7 @@ package dev.cairn.tools.drill;
 
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.net.http.JsonHttpClient;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.tls.Tls;
 import dev.cairn.tools.bench.CheckedWorkload;
 import dev.cairn.tools.bench.TpccWorkload;
 import dev.cairn.tools.io.PdHttpClient;

@@ -3,7 +3,7 @@ package dev.cairn.tools.drill;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import dev.cairn.tools.io.PdHttpClient;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package dev.cairn.tools.drill;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package dev.cairn.tools.drill;
 
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import io.grpc.CallOptions;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;

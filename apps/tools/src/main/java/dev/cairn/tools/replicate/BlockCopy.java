@@ -4,9 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.util.concurrent.Futures;
 import dev.cairn.client.error.RejectedException;
-import dev.cairn.net.placement.ClientBlocks;
-import dev.cairn.net.placement.EtcdDirectory;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.ClientBlocks;
+import dev.cairn.rpc.placement.EtcdDirectory;
+import dev.cairn.rpc.placement.PdClient;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.TreeSet;

@@ -1,7 +1,7 @@
 package dev.cairn.tools.replicate;
 
 import dev.cairn.client.error.RejectedException;
-import dev.cairn.net.placement.DefinitionsClient;
+import dev.cairn.rpc.placement.DefinitionsClient;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

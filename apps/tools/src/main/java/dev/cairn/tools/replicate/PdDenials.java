@@ -1,7 +1,7 @@
 package dev.cairn.tools.replicate;
 
 import dev.cairn.base.error.CairnException;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import io.grpc.Status;
 import java.util.concurrent.CompletableFuture;
 

@@ -10,7 +10,7 @@ import dev.cairn.client.WatchOptions;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.feed.FeedReader;
-import dev.cairn.net.placement.BreakClient;
+import dev.cairn.rpc.placement.BreakClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

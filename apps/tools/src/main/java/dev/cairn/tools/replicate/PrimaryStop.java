@@ -7,7 +7,7 @@ import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.internal.WriteFence;
 import dev.cairn.client.internal.WriteFenceException;
 import dev.cairn.client.txn.LockSweep;
-import dev.cairn.net.placement.BreakClient;
+import dev.cairn.rpc.placement.BreakClient;
 import dev.cairn.tools.io.ErrorLine;
 import java.time.Duration;
 import java.util.Optional;

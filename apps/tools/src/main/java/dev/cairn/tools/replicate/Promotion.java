@@ -5,7 +5,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.history.HistoryBreak;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.error.RejectedException;
-import dev.cairn.net.placement.BreakClient;
+import dev.cairn.rpc.placement.BreakClient;
 import dev.cairn.tools.io.ErrorLine;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -142,7 +142,8 @@ final class Promotion {
         "start the primary's watches again with a snapshot"
             + (isRecorded
                 ? ""
-                : ". The standby cannot recognise the primary's plain timestamps, since recording the cut-over needs an admin certificate and a PD of release 0.4"));
+                : ". The standby cannot recognise the primary's plain timestamps, since recording"
+                      + " the cut-over needs an admin certificate and a PD of release 0.4"));
   }
 
   /// Records the break in history, and removes the standby's fence, which must not have changed.

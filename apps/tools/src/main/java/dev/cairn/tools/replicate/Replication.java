@@ -5,7 +5,7 @@ import dev.cairn.client.error.ConflictException;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.error.UndeterminedException;
-import dev.cairn.net.placement.BreakClient;
+import dev.cairn.rpc.placement.BreakClient;
 import dev.cairn.tools.io.ErrorLine;
 import java.time.Duration;
 import java.util.function.Consumer;

@@ -11,9 +11,9 @@ import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.internal.WriteFence;
 import dev.cairn.client.internal.WriteFences;
 import dev.cairn.net.http.JsonHttpClient;
-import dev.cairn.net.placement.DefinitionsClient;
-import dev.cairn.net.placement.PdClient;
-import dev.cairn.net.placement.PdRetries;
+import dev.cairn.rpc.placement.DefinitionsClient;
+import dev.cairn.rpc.placement.PdClient;
+import dev.cairn.rpc.placement.PdRetries;
 import dev.cairn.tools.io.PdHttpClient;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -120,7 +120,9 @@ public final class Site implements AutoCloseable {
       var message = String.valueOf(e.getMessage());
       if (message.toLowerCase(Locale.ROOT).contains("v1ttl")) {
         throw new RejectedException(
-            "cannot replicate from or to stores with API V1 and TTL: they have no transactions, which a standby needs for its progress. Move the keys to a cluster with API V2, with 'cairn export' and 'cairn import'",
+            "cannot replicate from or to stores with API V1 and TTL: they have no transactions,"
+                + " which a standby needs for its progress. Move the keys to a cluster with API V2,"
+                + " with 'cairn export' and 'cairn import'",
             e);
       }
       if (message.contains(ReleasedMessages.API_V1_KEYS)) {
@@ -149,7 +151,8 @@ public final class Site implements AutoCloseable {
     return findDefinitions()
         .orElseThrow(() ->
             new RejectedException(
-                "PD cannot list its keyspaces, functions and quotas; upgrade it, or name a --keyspace",
+                "PD cannot list its keyspaces, functions and quotas; upgrade it, or name a"
+                    + " --keyspace",
                 null));
   }
 

@@ -7,7 +7,7 @@ import dev.cairn.client.KvReader;
 import dev.cairn.client.Range;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.txn.StreamedTransaction;
-import dev.cairn.net.placement.FeedTotals;
+import dev.cairn.rpc.placement.FeedTotals;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -158,7 +158,8 @@ record Standby(CairnClient client) {
       throw new RejectedException(
           "the standby "
               + e.getMessage()
-              + ". Its storage.max-key-size and raftstore.raft-entry-max-size must allow what the primary accepts; run the command again to resume",
+              + ". Its storage.max-key-size and raftstore.raft-entry-max-size must allow what the"
+              + " primary accepts; run the command again to resume",
           e);
     }
   }

@@ -8,8 +8,8 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.net.placement.EtcdDirectory;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.EtcdDirectory;
+import dev.cairn.rpc.placement.PdClient;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.regex.Pattern;
@@ -68,7 +68,8 @@ public final class UndoJournal {
     if (!fields.matches()) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,
-          "PD has an unreadable record of an unfinished undo of this range; remove it with --abort");
+          "PD has an unreadable record of an unfinished undo of this range; remove it with"
+              + " --abort");
     }
     var times = Objects.requireNonNullElse(fields.group("times2"), fields.group("times1"));
     var numbers = Splitter.on(' ').splitToStream(times).map(Long::valueOf).toList();

@@ -7,7 +7,7 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
@@ -40,7 +40,8 @@ public record WriteTracking(ClusterConnection cluster, long id, KeyRange stored)
         if (status.getCode() == Status.Code.UNIMPLEMENTED) {
           throw new CairnException(
               ErrorCode.REQUEST_FAILED,
-              "a store of release 0.5 or earlier cannot tell which raw keys are written during an undo; upgrade all stores first",
+              "a store of release 0.5 or earlier cannot tell which raw keys are written during an"
+                  + " undo; upgrade all stores first",
               call.exceptionNow());
         }
       }

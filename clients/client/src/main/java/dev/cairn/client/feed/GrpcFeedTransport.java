@@ -2,7 +2,7 @@ package dev.cairn.client.feed;
 
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.internal.transport.Futures;
-import dev.cairn.net.channel.StatusText;
+import dev.cairn.rpc.channel.StatusText;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;

@@ -2,7 +2,7 @@ package dev.cairn.client.feed;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.client.routing.Target;
-import dev.cairn.net.channel.Backoff;
+import dev.cairn.rpc.channel.Backoff;
 import kvproto.cdcpb.ChangeDataRequest;
 import kvproto.cdcpb.Compatibility;
 import kvproto.cdcpb.Event;

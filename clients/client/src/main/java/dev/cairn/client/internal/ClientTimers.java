@@ -2,7 +2,7 @@ package dev.cairn.client.internal;
 
 import dev.cairn.base.env.Loop;
 import dev.cairn.client.error.UnavailableException;
-import dev.cairn.net.channel.EventLoops;
+import dev.cairn.rpc.channel.EventLoops;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -2,9 +2,9 @@ package dev.cairn.client.internal;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.tso.Timestamps;
-import dev.cairn.net.placement.ClusterTimeClient;
-import dev.cairn.net.placement.PdClient;
-import dev.cairn.net.placement.PdRetries;
+import dev.cairn.rpc.placement.ClusterTimeClient;
+import dev.cairn.rpc.placement.PdClient;
+import dev.cairn.rpc.placement.PdRetries;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

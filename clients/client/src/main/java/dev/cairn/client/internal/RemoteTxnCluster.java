@@ -96,14 +96,14 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
   }
 
   @Override
-  public Optional<Led> region(Key stored) {
+  public Optional<RegionLeader> region(Key stored) {
     return region(stored, cluster.timeout());
   }
 
   @Override
-  public Optional<Led> region(Key stored, Duration timeout) {
+  public Optional<RegionLeader> region(Key stored, Duration timeout) {
     return Futures.await(cluster.loader().load(stored, timeout))
-        .map(found -> new Led(found.region(), found.leader()));
+        .map(found -> new RegionLeader(found.region(), found.leader()));
   }
 
   @Override
@@ -119,9 +119,9 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
 
   private static <R> Reply<R> toReply(SendOutcome<R> delivery) {
     return switch (delivery.outcome()) {
-      case RESPONDED -> new Reply.Answered<>(Objects.requireNonNull(delivery.response()));
+      case RESPONDED -> new Reply.Response<>(Objects.requireNonNull(delivery.response()));
       case NOT_SENT -> new Reply.NotSent<>();
-      case NO_RESPONSE -> new Reply.Lost<>();
+      case NO_RESPONSE -> new Reply.NoResponse<>();
       case REJECTED -> throw new RejectedException(delivery.reason(), null);
     };
   }
@@ -199,7 +199,7 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
   }
 
   @Override
-  public void atOnce(List<Runnable> tasks) {
+  public void runInParallel(List<Runnable> tasks) {
     threads.runAll(tasks);
   }
 

@@ -1,6 +1,6 @@
 package dev.cairn.client.internal;
 
-import dev.cairn.net.channel.EventLoops;
+import dev.cairn.rpc.channel.EventLoops;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -2,7 +2,7 @@ package dev.cairn.client.internal;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.client.internal.WriteFenceException.Kind;
-import dev.cairn.net.placement.PdCall;
+import dev.cairn.rpc.placement.PdCall;
 import io.grpc.Status;
 import java.security.SecureRandom;
 import java.time.Duration;

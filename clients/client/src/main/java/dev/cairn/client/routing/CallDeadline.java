@@ -3,7 +3,7 @@ package dev.cairn.client.routing;
 import com.google.common.collect.Comparators;
 import dev.cairn.base.env.Clock;
 import dev.cairn.client.error.UnavailableException;
-import dev.cairn.net.channel.Deadline;
+import dev.cairn.rpc.channel.Deadline;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

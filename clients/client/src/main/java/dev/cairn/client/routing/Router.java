@@ -12,7 +12,7 @@ import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.policy.BackoffPolicy;
 import dev.cairn.client.policy.ReadMode;
 import dev.cairn.client.routing.Attempt.Outcome;
-import dev.cairn.net.channel.Backoff;
+import dev.cairn.rpc.channel.Backoff;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

@@ -5,7 +5,7 @@ import dev.cairn.client.routing.ClientMetrics;
 import dev.cairn.client.saga.internal.Phase;
 import dev.cairn.client.saga.internal.RunProgress;
 import dev.cairn.client.saga.internal.RunRecord;
-import dev.cairn.net.channel.Backoff;
+import dev.cairn.rpc.channel.Backoff;
 import org.jspecify.annotations.Nullable;
 
 /// Drives one run for as long as one owner has it. Used by the calling thread.

@@ -2,7 +2,7 @@ package dev.cairn.client.txn;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.client.routing.CallDeadline;
-import dev.cairn.net.txn.LockInfos;
+import dev.cairn.rpc.txn.LockInfos;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;

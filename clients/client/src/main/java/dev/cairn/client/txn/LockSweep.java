@@ -5,7 +5,7 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.Router;
 import dev.cairn.client.routing.ScanCursor;
-import dev.cairn.net.txn.TxnStatus;
+import dev.cairn.rpc.txn.TxnStatus;
 import io.opentelemetry.api.trace.TracerProvider;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import dev.cairn.client.routing.CallDeadline;
 import dev.cairn.client.routing.RegionLocation;
 import dev.cairn.client.txn.RegionGroups.Next;
 import dev.cairn.client.txn.RegionGroups.RegionAction;
-import dev.cairn.net.txn.TxnStatus;
+import dev.cairn.rpc.txn.TxnStatus;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;

@@ -5,7 +5,7 @@ import dev.cairn.base.env.Dice;
 import dev.cairn.base.env.RandomSource;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.Router;
-import dev.cairn.net.txn.TxnStatus;
+import dev.cairn.rpc.txn.TxnStatus;
 import io.opentelemetry.api.trace.TracerProvider;
 import java.time.Duration;
 import java.util.OptionalLong;

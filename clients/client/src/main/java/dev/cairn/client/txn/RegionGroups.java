@@ -226,7 +226,7 @@ final class RegionGroups {
         }
       });
     }
-    sender.atOnce(tasks);
+    sender.runInParallel(tasks);
   }
 
   /// Divides the range of a forward cursor at the known Region bounds, and runs an action on
@@ -247,7 +247,7 @@ final class RegionGroups {
           }
         });
       }
-      sender.atOnce(tasks);
+      sender.runInParallel(tasks);
       var failure = firstError.get();
       if (failure != null) {
         throw failure;

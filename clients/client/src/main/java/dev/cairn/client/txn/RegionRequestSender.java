@@ -19,8 +19,8 @@ import dev.cairn.client.routing.Router;
 import dev.cairn.client.routing.ScanCursor;
 import dev.cairn.client.routing.Target;
 import dev.cairn.client.txn.TxnCluster.Reply;
-import dev.cairn.net.channel.Backoff;
-import dev.cairn.net.txn.RequestSources;
+import dev.cairn.rpc.channel.Backoff;
+import dev.cairn.rpc.txn.RequestSources;
 import io.opentelemetry.api.trace.Tracer;
 import java.time.Duration;
 import java.util.List;
@@ -326,7 +326,7 @@ final class RegionRequestSender {
   /// Updates the router from a reply, and says what became of its request.
   <R> Attempt<R> classifyReply(
       Target target, Rpc<?, R> rpc, Reply<R> reply, CallDeadline deadline) {
-    if (reply instanceof Reply.Answered<R> answered) {
+    if (reply instanceof Reply.Response<R> answered) {
       var error = rpc.regionError(answered.answer());
       var outcome = router.onResponse(target, error, deadline);
       // TiKV may have applied a stale command.
@@ -364,10 +364,10 @@ final class RegionRequestSender {
     }
   }
 
-  /// See [TxnCluster#atOnce]. The tasks get the caller's trace context.
-  void atOnce(List<Runnable> tasks) {
+  /// See [TxnCluster#runInParallel]. The tasks get the caller's trace context.
+  void runInParallel(List<Runnable> tasks) {
     var span = io.opentelemetry.context.Context.current();
-    cluster.atOnce(tasks.stream().map(span::wrap).toList());
+    cluster.runInParallel(tasks.stream().map(span::wrap).toList());
   }
 
   /// Runs cleanup in the background. If it fails, other transactions resolve the leftover locks.

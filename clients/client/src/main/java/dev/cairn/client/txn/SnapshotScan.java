@@ -63,7 +63,7 @@ final class SnapshotScan {
       int index = tasks.size();
       tasks.add(() -> tryReadPage(request).ifPresent(page -> pages.put(index, page)));
     }
-    sender.atOnce(tasks);
+    sender.runInParallel(tasks);
     if (!pages.containsKey(0)) {
       pages.put(0, readPage(requests.get(0)));
     }

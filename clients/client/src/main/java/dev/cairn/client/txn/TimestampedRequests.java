@@ -94,7 +94,7 @@ final class TimestampedRequests {
   private static <R> List<R> responses(Rpc<?, R> rpc, List<Reply<R>> replies) {
     var responses = new ArrayList<R>();
     for (var reply : replies) {
-      if (reply instanceof Reply.Answered<R> answered
+      if (reply instanceof Reply.Response<R> answered
           && rpc.regionError(answered.answer()) == null) {
         responses.add(answered.answer());
       }

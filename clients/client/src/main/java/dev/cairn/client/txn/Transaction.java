@@ -10,7 +10,7 @@ import dev.cairn.client.error.UndeterminedException;
 import dev.cairn.client.routing.CallDeadline;
 import dev.cairn.client.routing.CallLimiter;
 import dev.cairn.client.routing.ScanCursor;
-import dev.cairn.net.channel.Backoff;
+import dev.cairn.rpc.channel.Backoff;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;

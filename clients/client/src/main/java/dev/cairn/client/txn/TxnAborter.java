@@ -2,7 +2,7 @@ package dev.cairn.client.txn;
 
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.Router;
-import dev.cairn.net.txn.TxnStatus;
+import dev.cairn.rpc.txn.TxnStatus;
 import io.opentelemetry.api.trace.TracerProvider;
 import java.time.Duration;
 import java.util.List;

@@ -82,8 +82,10 @@ record TxnAdmission(TxnCluster cluster, CallLimiter limiter, Mode mode) {
   <R> void endRequest(
       Permit permit, Target target, Rpc<?, R> rpc, Reply<R> reply, CallDeadline deadline) {
     var result =
-        reply instanceof Reply.Lost<R> ? CallLimiter.resultOfNoResponse(deadline) : Result.OTHER;
-    if (reply instanceof Reply.Answered<R> answered) {
+        reply instanceof Reply.NoResponse<R>
+            ? CallLimiter.resultOfNoResponse(deadline)
+            : Result.OTHER;
+    if (reply instanceof Reply.Response<R> answered) {
       result = CallLimiter.resultOf(rpc.regionError(answered.answer()));
       if (result == Result.SERVED) {
         limiter.onServed(destination(target, rpc), answered.answer());

@@ -40,10 +40,10 @@ public interface TxnCluster {
 
   /// The Region that contains the memcomparable key `stored` according to PD; empty if PD does not
   /// respond or knows none.
-  Optional<Led> region(Key stored);
+  Optional<RegionLeader> region(Key stored);
 
   /// Like [#region(Key)], but may throw [CairnException] once `timeout` has passed.
-  default Optional<Led> region(Key stored, Duration timeout) {
+  default Optional<RegionLeader> region(Key stored, Duration timeout) {
     return region(stored);
   }
 
@@ -54,7 +54,7 @@ public interface TxnCluster {
   /// A Region and its leader.
   ///
   /// @param leader has store id 0 if the leader is unknown
-  record Led(Region region, Peer leader) {}
+  record RegionLeader(Region region, Peer leader) {}
 
   /// Sends a request to the store of `to` and waits up to the timeout for the response.
   <Q, R> Reply<R> send(Peer to, Rpc<Q, R> rpc, Q request, Duration timeout);
@@ -90,7 +90,7 @@ public interface TxnCluster {
         }
       });
     }
-    atOnce(tasks);
+    runInParallel(tasks);
     var failure = firstError.get();
     if (failure != null) {
       throw failure;
@@ -105,13 +105,13 @@ public interface TxnCluster {
   /// @param <R> the response type
   sealed interface Reply<R> {
     /// The store responded.
-    record Answered<R>(R answer) implements Reply<R> {}
+    record Response<R>(R answer) implements Reply<R> {}
 
     /// The request was never sent, so it had no effect.
     record NotSent<R>() implements Reply<R> {}
 
     /// No response arrived; the request may have been executed, or may still be.
-    record Lost<R>() implements Reply<R> {}
+    record NoResponse<R>() implements Reply<R> {}
   }
 
   /// Sleeps.
@@ -127,7 +127,7 @@ public interface TxnCluster {
 
   /// Runs the tasks, in parallel if possible, and returns when all have finished. They do not
   /// throw.
-  void atOnce(List<Runnable> tasks);
+  void runInParallel(List<Runnable> tasks);
 
   /// Runs a task in the background. It is safe to drop the task.
   void later(Runnable task);

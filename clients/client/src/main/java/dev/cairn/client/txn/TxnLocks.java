@@ -1,7 +1,7 @@
 package dev.cairn.client.txn;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.net.txn.LockInfos;
+import dev.cairn.rpc.txn.LockInfos;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

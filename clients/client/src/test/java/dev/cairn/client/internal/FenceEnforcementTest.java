@@ -3,8 +3,8 @@ package dev.cairn.client.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import dev.cairn.net.testing.FakePd;
-import dev.cairn.net.testing.FakeServer;
+import dev.cairn.rpc.testing.FakePd;
+import dev.cairn.rpc.testing.FakeServer;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.base.env.SystemEnv;
-import dev.cairn.net.channel.ChannelPool;
-import dev.cairn.net.channel.EventLoops;
+import dev.cairn.rpc.channel.ChannelPool;
+import dev.cairn.rpc.channel.EventLoops;
 import io.grpc.Status;
 import java.io.IOException;
 import java.net.InetAddress;

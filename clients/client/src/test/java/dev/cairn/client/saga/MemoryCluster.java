@@ -113,9 +113,10 @@ public final class MemoryCluster implements TxnCluster {
   }
 
   @Override
-  public Optional<Led> region(Key stored) {
+  public Optional<RegionLeader> region(Key stored) {
     var leader = Peer.newBuilder().setId(2).setStoreId(1).build();
-    return Optional.of(new Led(Region.newBuilder().setId(1).addPeers(leader).build(), leader));
+    return Optional.of(
+        new RegionLeader(Region.newBuilder().setId(1).addPeers(leader).build(), leader));
   }
 
   @Override
@@ -127,7 +128,7 @@ public final class MemoryCluster implements TxnCluster {
         Thread.currentThread().interrupt();
       }
       freeze(timeout);
-      return new Reply.Lost<>();
+      return new Reply.NoResponse<>();
     }
     if (request instanceof GetRequest get) {
       requestSources.add(get.getContext().getRequestSource());
@@ -161,7 +162,7 @@ public final class MemoryCluster implements TxnCluster {
           case TxnHeartBeatRequest _ -> TxnHeartBeatResponse.getDefaultInstance();
           default -> throw new AssertionError("unexpected request " + request);
         };
-    return new Reply.Answered<>((R) response);
+    return new Reply.Response<>((R) response);
   }
 
   private boolean isLost(Message request) {
@@ -220,7 +221,7 @@ public final class MemoryCluster implements TxnCluster {
   }
 
   @Override
-  public void atOnce(List<Runnable> parallel) {
+  public void runInParallel(List<Runnable> parallel) {
     parallel.forEach(Runnable::run);
   }
 

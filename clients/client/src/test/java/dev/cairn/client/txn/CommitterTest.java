@@ -49,7 +49,7 @@ final class CommitterTest {
             .setLockType(type)
             .setLockTtl(60_000)
             .setLockVersion(transaction.startTs() + startTsOffset);
-    return new Reply.Answered<>(
+    return new Reply.Response<>(
         PrewriteResponse.newBuilder().addErrors(KeyError.newBuilder().setLocked(lock)).build());
   }
 
@@ -94,7 +94,7 @@ final class CommitterTest {
             .addSharedLockInfos(younger);
     prewritesGet(
         List.of(
-            new Reply.Answered<>(
+            new Reply.Response<>(
                 PrewriteResponse.newBuilder()
                     .addErrors(KeyError.newBuilder().setLocked(lock))
                     .build())));
@@ -120,7 +120,7 @@ final class CommitterTest {
   @Test
   void olderTransactionWaitsAfterALostResponse() {
     put("a", 1);
-    prewritesGet(List.of(new Reply.Lost<>(), lockedBy(1)));
+    prewritesGet(List.of(new Reply.NoResponse<>(), lockedBy(1)));
     assertThat(transaction.commit()).isInstanceOf(CommitOutcome.Committed.class);
     assertThat(cluster.requests(BatchRollbackRequest.class)).isEmpty();
   }
@@ -131,11 +131,11 @@ final class CommitterTest {
     cluster.respondWith(request -> {
       if (request instanceof PrewriteRequest) {
         return cluster.requests(PrewriteRequest.class).size() == 1
-            ? new Reply.Lost<>()
-            : new Reply.Answered<>(PrewriteResponse.getDefaultInstance());
+            ? new Reply.NoResponse<>()
+            : new Reply.Response<>(PrewriteResponse.getDefaultInstance());
       }
       return request instanceof CommitRequest
-          ? new Reply.Answered<>(commit)
+          ? new Reply.Response<>(commit)
           : ScriptedCluster.success(request);
     });
   }

@@ -53,15 +53,15 @@ final class HotKeyTest {
     cluster.respondWith(request ->
         switch (request) {
           case GetRequest _ ->
-              new Reply.Answered<>(GetResponse.newBuilder().setValue(value).build());
+              new Reply.Response<>(GetResponse.newBuilder().setValue(value).build());
           case PrewriteRequest prewrite when prewrite.getForUpdateTs() == 0 -> {
             var response = PrewriteResponse.newBuilder();
             response.addErrorsBuilder().getConflictBuilder().setKey(HOT);
-            yield new Reply.Answered<>(response.build());
+            yield new Reply.Response<>(response.build());
           }
           case PessimisticLockRequest lock
               when lock.getWakeUpMode() == PessimisticLockWakeUpMode.WakeUpModeForceLock ->
-              new Reply.Answered<>(queue(lock));
+              new Reply.Response<>(queue(lock));
           default -> ScriptedCluster.success(request);
         });
   }
@@ -310,7 +310,7 @@ final class HotKeyTest {
           .setLockType(Op.PessimisticLock)
           .setLockForUpdateTs(1)
           .setLockVersion(holder.getAsLong());
-      return new Reply.Answered<>(response.build());
+      return new Reply.Response<>(response.build());
     });
   }
 

@@ -38,7 +38,7 @@ final class LargeTransactionTest {
   private static final ByteString VALUE = ByteString.copyFrom(new byte[100_000]);
   private static final ByteString LONG_KEY = ByteString.copyFromUtf8("a".repeat(8_000));
   private static final Reply<?> TOO_LARGE =
-      new Reply.Answered<>(
+      new Reply.Response<>(
           PrewriteResponse.newBuilder()
               .setRegionError(
                   Error.newBuilder()
@@ -62,7 +62,7 @@ final class LargeTransactionTest {
     }
     var response = PessimisticLockResponse.newBuilder();
     lock.getMutationsList().forEach(one -> response.addValues(one.getKey()).addNotFounds(false));
-    return new Reply.Answered<>(response.build());
+    return new Reply.Response<>(response.build());
   }
 
   private void answerPrewrites(Function<PrewriteRequest, Reply<?>> script) {
@@ -101,7 +101,7 @@ final class LargeTransactionTest {
     var reader = cluster.client(TxnConfig.DEFAULT).within(call).begin();
     cluster.respondWith(_ -> {
       cluster.pause(Duration.ofSeconds(1));
-      return new Reply.Answered<>(GetResponse.newBuilder().setValue(VALUE).build());
+      return new Reply.Response<>(GetResponse.newBuilder().setValue(VALUE).build());
     });
     keys(50).forEach(reader::get);
     cluster.pause(Duration.ofSeconds(20));
@@ -114,7 +114,7 @@ final class LargeTransactionTest {
     answerPrewrites(request ->
         cluster.requests(PrewriteRequest.class).size() < 10
             ? success(request)
-            : new Reply.Lost<>());
+            : new Reply.NoResponse<>());
     assertThatThrownBy(transaction::commitOrThrow).isInstanceOf(UnavailableException.class);
     assertThat(cluster.requests(BatchRollbackRequest.class))
         .flatMap(BatchRollbackRequest::getKeysList)
@@ -171,7 +171,7 @@ final class LargeTransactionTest {
     var refusal = KeyError.newBuilder().setAbort("the response would exceed 1 byte");
     cluster.respondWith(request ->
         request instanceof PessimisticLockRequest lock && lock.getMutationsCount() > 3
-            ? new Reply.Answered<>(PessimisticLockResponse.newBuilder().addErrors(refusal).build())
+            ? new Reply.Response<>(PessimisticLockResponse.newBuilder().addErrors(refusal).build())
             : success(request));
     assertThat(transaction.lockOrThrow(keys(17))).containsOnlyKeys(keys(17));
   }
@@ -198,7 +198,7 @@ final class LargeTransactionTest {
     cluster.respondWith(request ->
         request instanceof PessimisticRollbackRequest release
                 && release.getContext().getRegionId() == 1
-            ? new Reply.Lost<>()
+            ? new Reply.NoResponse<>()
             : success(request));
     transaction.rollback();
     assertThat(cluster.requests(PessimisticRollbackRequest.class))
@@ -214,7 +214,7 @@ final class LargeTransactionTest {
       cluster.pause(Duration.ofSeconds(1));
       var keys = ((BatchGetRequest) request).getKeysList();
       var pair = KvPair.newBuilder().setKey(keys.getFirst()).setValue(value);
-      return new Reply.Answered<>(
+      return new Reply.Response<>(
           keys.size() > 1
               ? tooLarge.build()
               : BatchGetResponse.newBuilder().addPairs(pair).build());
@@ -230,7 +230,7 @@ final class LargeTransactionTest {
     answerPrewrites(request ->
         cluster.requests(PrewriteRequest.class).size() < 4
             ? success(request)
-            : new Reply.Answered<>(PrewriteResponse.newBuilder().addErrors(conflict).build()));
+            : new Reply.Response<>(PrewriteResponse.newBuilder().addErrors(conflict).build()));
     assertThatThrownBy(transaction::commitOrThrow).isInstanceOf(ConflictException.class);
     assertThat(cluster.requests(BatchRollbackRequest.class))
         .flatMap(BatchRollbackRequest::getKeysList)

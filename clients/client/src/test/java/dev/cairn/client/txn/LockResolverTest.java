@@ -44,7 +44,7 @@ final class LockResolverTest {
     cluster.dropsDelayedTasks = true;
     cluster.respondWith(request -> {
       assertThat(cluster.requests(Object.class)).as("requests").hasSizeLessThan(500);
-      return new Reply.Answered<>(
+      return new Reply.Response<>(
           switch (request) {
             case GetRequest _ -> GetResponse.newBuilder().setError(LOCKED).build();
             case PessimisticLockRequest _ ->
@@ -102,12 +102,12 @@ final class LockResolverTest {
       }
       return switch (request) {
         case PessimisticLockRequest _ when !remaining.isEmpty() ->
-            new Reply.Answered<>(
+            new Reply.Response<>(
                 PessimisticLockResponse.newBuilder()
                     .addErrors(KeyError.newBuilder().setLocked(remaining.element()))
                     .build());
         case CheckTxnStatusRequest _ ->
-            new Reply.Answered<>(CheckTxnStatusResponse.getDefaultInstance());
+            new Reply.Response<>(CheckTxnStatusResponse.getDefaultInstance());
         default -> ScriptedCluster.success(request);
       };
     });

@@ -56,7 +56,7 @@ final class ReadValidationTest {
   private void answer(Class<?> kind, Message response) {
     cluster.respondWith(request ->
         kind.isInstance(request)
-            ? new Reply.Answered<>(response)
+            ? new Reply.Response<>(response)
             : ScriptedCluster.success(request));
   }
 
@@ -103,7 +103,7 @@ final class ReadValidationTest {
     cluster.respondWith(request -> {
       if (request instanceof CommitRequest) {
         answer(GetRequest.class, GetResponse.getDefaultInstance());
-        return new Reply.Answered<>(CommitResponse.newBuilder().setError(pushed).build());
+        return new Reply.Response<>(CommitResponse.newBuilder().setError(pushed).build());
       }
       return ScriptedCluster.success(request);
     });
@@ -135,7 +135,9 @@ final class ReadValidationTest {
   @Test
   void anUnansweredValidationRollsBack() {
     cluster.respondWith(request ->
-        request instanceof GetRequest ? new Reply.Lost<>() : ScriptedCluster.success(request));
+        request instanceof GetRequest
+            ? new Reply.NoResponse<>()
+            : ScriptedCluster.success(request));
     assertThatThrownBy(this::writeAndCommit).isInstanceOf(UnavailableException.class);
     assertThat(cluster.requests(CommitRequest.class)).isEmpty();
   }
@@ -196,7 +198,7 @@ final class ReadValidationTest {
     var locked = PrewriteResponse.newBuilder().addErrors(lockOf(transactions.timestamp())).build();
     cluster.respondWith(_ -> {
       answer(PrewriteRequest.class, locked);
-      return new Reply.Lost<>();
+      return new Reply.NoResponse<>();
     });
     assertThatThrownBy(this::writeAndCommit).isInstanceOf(ConflictException.class);
   }
@@ -227,7 +229,7 @@ final class ReadValidationTest {
       if (cluster.requests(ScanRequest.class).size() == 2) {
         response.addPairsBuilder().setError(lockOf(transactions.timestamp()));
       }
-      return new Reply.Answered<>(response.build());
+      return new Reply.Response<>(response.build());
     });
     transactions.executeSerializable(
         guest -> guest.put("r" + guest.scan(Range.prefix("r")).toList().size(), "taken"));
@@ -246,7 +248,7 @@ final class ReadValidationTest {
   void aReadThatMayNotBeLockedIsRetriedWithoutTheLock() {
     var refusal = PessimisticLockResponse.newBuilder();
     refusal.addErrorsBuilder().setAbort("permission denied");
-    takeASeat(new Reply.Answered<>(refusal.build()));
+    takeASeat(new Reply.Response<>(refusal.build()));
     assertThat(cluster.requests(PessimisticLockRequest.class)).hasSize(1);
     assertThat(cluster.requests(CommitRequest.class)).isNotEmpty();
   }

@@ -44,7 +44,7 @@ final class ScriptedCluster implements TxnCluster {
   private static final ByteString MIDDLE = stored("m");
 
   private final List<Object> requests = new ArrayList<>();
-  private Function<Object, Reply<?>> script = _ -> new Reply.Lost<>();
+  private Function<Object, Reply<?>> script = _ -> new Reply.NoResponse<>();
   final ManualClock clock = new ManualClock(0, BEGUN_MILLIS);
   private long counter;
 
@@ -63,7 +63,7 @@ final class ScriptedCluster implements TxnCluster {
   /// The requests that the interrupted call would have sent.
   Function<Long, ?> abandonedRequests = _ -> List.of();
 
-  /// Whether `atOnce` is interrupted just as its tasks finish.
+  /// Whether `runInParallel` is interrupted just as its tasks finish.
   boolean isInterruptedAfterTasks;
 
   /// Whether heartbeats, which would run forever here, are dropped.
@@ -74,7 +74,7 @@ final class ScriptedCluster implements TxnCluster {
 
   /// The reply of a store that has no data, and where every checked transaction is running.
   static Reply<?> success(Object request) {
-    return new Reply.Answered<>(
+    return new Reply.Response<>(
         switch (request) {
           case PrewriteRequest one when one.getTryOnePc() ->
               PrewriteResponse.newBuilder().setOnePcCommitTs(one.getMinCommitTs()).build();
@@ -149,7 +149,7 @@ final class ScriptedCluster implements TxnCluster {
   }
 
   @Override
-  public Optional<Led> region(Key stored) {
+  public Optional<RegionLeader> region(Key stored) {
     boolean isLow = stored.compareTo(Key.of(MIDDLE.toByteArray())) < 0;
     var leader = Peer.newBuilder().setId(isLow ? 11 : 12).setStoreId(1).build();
     var region =
@@ -160,7 +160,7 @@ final class ScriptedCluster implements TxnCluster {
             .setEndKey(isLow ? MIDDLE : ByteString.EMPTY)
             .addPeers(leader)
             .build();
-    return Optional.of(new Led(region, leader));
+    return Optional.of(new RegionLeader(region, leader));
   }
 
   @Override
@@ -182,7 +182,7 @@ final class ScriptedCluster implements TxnCluster {
   public <Q, R> Reply<R> send(Peer to, Rpc<Q, R> rpc, Q request, Duration timeout) {
     requests.add(request);
     var reply = (Reply<R>) script.apply(request);
-    if (reply instanceof Reply.Lost<R>) {
+    if (reply instanceof Reply.NoResponse<R>) {
       pause(timeout);
     }
     return reply;
@@ -199,7 +199,7 @@ final class ScriptedCluster implements TxnCluster {
   }
 
   @Override
-  public void atOnce(List<Runnable> tasks) {
+  public void runInParallel(List<Runnable> tasks) {
     tasks.forEach(Runnable::run);
     if (isInterruptedAfterTasks) {
       throw new InterruptedCallException("interrupted", null);

@@ -57,7 +57,7 @@ final class TransactTest {
   }
 
   private static Reply<?> failedPrewrite(KeyError error) {
-    return new Reply.Answered<>(PrewriteResponse.newBuilder().addErrors(error).build());
+    return new Reply.Response<>(PrewriteResponse.newBuilder().addErrors(error).build());
   }
 
   private int update(KvTransaction txn) {
@@ -90,7 +90,7 @@ final class TransactTest {
     var deadlock =
         PessimisticLockResponse.newBuilder()
             .addErrors(KeyError.newBuilder().setDeadlock(Deadlock.getDefaultInstance()));
-    failFirstRuns(1, PessimisticLockRequest.class, new Reply.Answered<>(deadlock.build()));
+    failFirstRuns(1, PessimisticLockRequest.class, new Reply.Response<>(deadlock.build()));
     int result =
         transactions.transactPessimistic(txn -> {
           try {
@@ -104,7 +104,7 @@ final class TransactTest {
 
   @Test
   void undeterminedCommitIsNeitherRetriedNorRolledBack() {
-    failFirstRuns(1, PrewriteRequest.class, new Reply.Lost<>());
+    failFirstRuns(1, PrewriteRequest.class, new Reply.NoResponse<>());
     assertThatThrownBy(() -> transactions.transact(this::update))
         .isInstanceOf(UndeterminedException.class);
     assertThat(runs).isEqualTo(1);
@@ -179,10 +179,10 @@ final class TransactTest {
             .build();
     cluster.respondWith(request ->
         switch (request) {
-          case ScanRequest _ -> new Reply.Answered<>(snapshot.build());
+          case ScanRequest _ -> new Reply.Response<>(snapshot.build());
           case PessimisticLockRequest lock
               when !lock.getMutations(0).getKey().toStringUtf8().equals("b") ->
-              new Reply.Answered<>(latest);
+              new Reply.Response<>(latest);
           default -> ScriptedCluster.success(request);
         });
     var txn = transactions.beginPessimistic();
@@ -198,7 +198,7 @@ final class TransactTest {
     var refusal = failedPrewrite(KeyError.newBuilder().setAbort("writes are fenced").build());
     cluster.respondWith(request ->
         request instanceof PrewriteRequest
-            ? (runs == 1 ? new Reply.Lost<>() : refusal)
+            ? (runs == 1 ? new Reply.NoResponse<>() : refusal)
             : ScriptedCluster.success(request));
     assertThatThrownBy(() -> IdempotentCommits.transact(transactions, this::update))
         .isInstanceOf(UndeterminedException.class);

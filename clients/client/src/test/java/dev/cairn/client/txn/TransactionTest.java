@@ -61,7 +61,7 @@ final class TransactionTest {
   }
 
   private static <R> Reply<R> reply(R message) {
-    return new Reply.Answered<>(message);
+    return new Reply.Response<>(message);
   }
 
   private static Reply<?> successReply(Object request) {
@@ -167,7 +167,7 @@ final class TransactionTest {
         return successReply(request);
       }
       if (cluster.requests(PrewriteRequest.class).size() < 5) {
-        return new Reply.Lost<>();
+        return new Reply.NoResponse<>();
       }
       cluster.safePoint = -1;
       return reply(PrewriteResponse.newBuilder().addErrors(conflict).build());
@@ -192,10 +192,10 @@ final class TransactionTest {
 
   @Test
   void outcomeIsUnknownIfTheDecidingResponseIsLost() {
-    cluster.respondWith(_ -> new Reply.Lost<>());
+    cluster.respondWith(_ -> new Reply.NoResponse<>());
     assertThat(writing(CONFIG, "a").commit()).isInstanceOf(CommitOutcome.Unknown.class);
-    cluster.respondWith(
-        request -> request instanceof CommitRequest ? new Reply.Lost<>() : successReply(request));
+    cluster.respondWith(request ->
+        request instanceof CommitRequest ? new Reply.NoResponse<>() : successReply(request));
     assertThat(writing(CONFIG.withTwoPhaseCommit(), "a").commit())
         .isInstanceOf(CommitOutcome.Unknown.class);
   }
@@ -373,7 +373,7 @@ final class TransactionTest {
         switch (request) {
           case PessimisticLockRequest _ -> locked();
           case TxnHeartBeatRequest _ when cluster.requests(TxnHeartBeatRequest.class).size() < 5 ->
-              new Reply.Lost<>();
+              new Reply.NoResponse<>();
           default -> successReply(request);
         });
     transaction.lock(List.of(bytes("a")));
@@ -508,7 +508,7 @@ final class TransactionTest {
     var abort = KeyError.newBuilder().setAbort("below the GC safe point").build();
     cluster.respondWith(_ ->
         cluster.requests(PrewriteRequest.class).size() == 1
-            ? new Reply.Lost<>()
+            ? new Reply.NoResponse<>()
             : reply(PrewriteResponse.newBuilder().addErrors(abort).build()));
     assertThat(writing(CONFIG, "a").commit()).isInstanceOf(CommitOutcome.Unknown.class);
 
@@ -517,7 +517,7 @@ final class TransactionTest {
         return successReply(request);
       }
       return cluster.requests(CommitRequest.class).size() == 1
-          ? new Reply.Lost<>()
+          ? new Reply.NoResponse<>()
           : reply(CommitResponse.newBuilder().setError(abort).build());
     });
     assertThat(writing(CONFIG.withTwoPhaseCommit(), "a").commit())

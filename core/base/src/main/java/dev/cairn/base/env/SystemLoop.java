@@ -44,7 +44,7 @@ final class SystemLoop implements Loop {
     }
     tasks.offer(task);
     if (parked.get()) {
-      LateWakes.wake(this);
+      DeferredWakeups.wake(this);
     }
   }
 

@@ -17,5 +17,5 @@ public sealed interface ReadFrom {
 
   /// A stale read: any replica whose safe ts has reached `timestamp`, without contacting the
   /// leader. The reader can ignore locks, since none of them will commit at or before `timestamp`.
-  record Past(long timestamp) implements ReadFrom {}
+  record Stale(long timestamp) implements ReadFrom {}
 }

@@ -27,7 +27,7 @@ public record RegionContext(
     DiskUsage diskAtMost,
     long readTerm,
     long moment,
-    @Nullable Stages stages) {
+    @Nullable TimeDetails stages) {
   /// For requests that do not depend on an earlier read.
   public RegionContext(
       long region,
@@ -37,7 +37,7 @@ public record RegionContext(
       long term,
       ReadFrom from,
       DiskUsage diskAtMost) {
-    this(region, store, peer, epoch, term, from, diskAtMost, 0, 0, Stages.current());
+    this(region, store, peer, epoch, term, from, diskAtMost, 0, 0, TimeDetails.current());
   }
 
   /// For requests that are rejected when a disk is almost full. `anyReplica` allows a follower

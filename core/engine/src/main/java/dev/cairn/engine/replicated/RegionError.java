@@ -121,7 +121,7 @@ public sealed interface RegionError {
   }
 
   /// The response would exceed the maximum size.
-  record AnswerTooLarge(long region, long limitBytes) implements RegionError {
+  record ResponseTooLarge(long region, long limitBytes) implements RegionError {
     @Override
     public String message() {
       return "the response of region "
@@ -149,7 +149,8 @@ public sealed interface RegionError {
   record OpenReverseScan(long region) implements RegionError {
     @Override
     public String message() {
-      return "a reverse scan without an upper bound must begin in the last region, but the client sent it to region "
+      return "a reverse scan without an upper bound must begin in the last region, but the client"
+                 + " sent it to region "
           + region
           + "; give the scan an upper bound";
     }

@@ -32,7 +32,7 @@ public interface ReplicatedKv {
 
   /// Requests a linearizable read, which sees every write acknowledged before this call. `callback`
   /// is called exactly once: on the caller's thread for a lease read or an immediate rejection,
-  /// otherwise on the store's read pool after a read index round. A stale read ([ReadFrom.Past])
+  /// otherwise on the store's read pool after a read index round. A stale read ([ReadFrom.Stale])
   /// sees the data at its timestamp and completes immediately.
   void read(RegionContext context, Consumer<ReadOutcome> callback);
 

@@ -103,7 +103,7 @@ public abstract class RequestMemory {
   public final void addResult(long bytes, long bytesMax) {
     results += bytes;
     if (results > bytesMax) {
-      throw new RequestRefusedException(new RegionError.AnswerTooLarge(region, bytesMax));
+      throw new RequestRefusedException(new RegionError.ResponseTooLarge(region, bytesMax));
     }
     addWorking(2 * LOAD_OVERHEAD_BYTES);
   }
@@ -155,7 +155,8 @@ public abstract class RequestMemory {
       boolean isOnlyValue = loaded <= UNRESERVED_BYTES_MAX;
       loaded += bytes;
       if (loaded > responseBytesMax && !isOnlyValue) {
-        throw new RequestRefusedException(new RegionError.AnswerTooLarge(region, responseBytesMax));
+        throw new RequestRefusedException(
+            new RegionError.ResponseTooLarge(region, responseBytesMax));
       }
       addWorking(LOAD_OVERHEAD_BYTES);
     } else if (bytes > largestLoad) {

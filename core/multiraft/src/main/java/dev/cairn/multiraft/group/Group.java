@@ -16,7 +16,7 @@ import dev.cairn.raft.Status;
 import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.HardState;
 import dev.cairn.raft.log.SnapshotMeta;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import dev.cairn.raft.membership.MembershipChange;
 import dev.cairn.raft.quorum.PeerSet;
 import dev.cairn.raft.role.RoleKind;
@@ -52,7 +52,7 @@ public final class Group {
   ///
   /// @param configuration the members as of `applied`
   /// @param applied the index up to which the state machine is durable
-  public record Start(long group, PeerRef self, Configuration configuration, long applied) {}
+  public record Start(long group, PeerRef self, ConfState configuration, long applied) {}
 
   /// The log must reach at least `start.applied`.
   Group(
@@ -155,7 +155,7 @@ public final class Group {
   }
 
   /// Tells Raft that a conf change was applied; returns the new configuration.
-  public Configuration applyConfChange(MembershipChange change) {
+  public ConfState applyConfChange(MembershipChange change) {
     return node.applyChange(change);
   }
 

@@ -2,7 +2,7 @@ package dev.cairn.multiraft.group;
 
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.raft.Message;
-import dev.cairn.raft.Output;
+import dev.cairn.raft.Ready;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -29,7 +29,7 @@ final class LeaseQuorum {
   }
 
   /// Call it before any message of the output is sent.
-  void onOutput(Output output, long nowNanos) {
+  void onOutput(Ready output, long nowNanos) {
     if (!output.transitions().isEmpty()) {
       promises.clear();
     }

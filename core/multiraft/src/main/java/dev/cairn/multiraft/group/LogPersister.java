@@ -4,7 +4,7 @@ import dev.cairn.engine.raftlog.HardStateRecord;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.multiraft.persist.PersistRequest;
 import dev.cairn.multiraft.transport.GroupMessage;
-import dev.cairn.raft.Output;
+import dev.cairn.raft.Ready;
 import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.HardState;
 import dev.cairn.raft.log.SnapshotMeta;
@@ -47,7 +47,7 @@ final class LogPersister {
   }
 
   /// Writes what `output` requires, and then sends `replies`.
-  void persist(Output output, List<GroupMessage> replies) {
+  void persist(Ready output, List<GroupMessage> replies) {
     remember(output.hardState());
     if (output.mustSync()) {
       long weight = services.backlog().add(output.entries());
@@ -62,7 +62,7 @@ final class LogPersister {
   }
 
   /// Resets the log to an installed snapshot, writes the rest of `output`, then sends `replies`.
-  void persistSnapshot(SnapshotMeta snapshot, Output output, List<GroupMessage> replies) {
+  void persistSnapshot(SnapshotMeta snapshot, Ready output, List<GroupMessage> replies) {
     remember(output.hardState());
     reset = new PendingReset(snapshot, output.number());
     var changes = changes(output.entries());

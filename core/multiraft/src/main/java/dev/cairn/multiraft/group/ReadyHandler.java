@@ -4,14 +4,14 @@ import dev.cairn.base.error.Invariant;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.ReceivedSnapshot;
 import dev.cairn.raft.Message;
-import dev.cairn.raft.Output;
 import dev.cairn.raft.RaftNode;
+import dev.cairn.raft.Ready;
 import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.SnapshotMeta;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Steps a group's Raft node and acts on its [Output], which etcd and TiKV call Ready.
+/// Steps a group's Raft node and acts on its [Ready].
 ///
 /// A leader's messages are sent at once. Entries and hard state go to the log writer, with the
 /// messages that depend on them. Committed entries go to the apply worker. An output with a
@@ -39,7 +39,7 @@ final class ReadyHandler {
   private @Nullable ReceivedSnapshot offered;
 
   /// The output whose snapshot is being installed.
-  private @Nullable Output installing;
+  private @Nullable Ready installing;
 
   ReadyHandler(
       Group group,
@@ -110,7 +110,7 @@ final class ReadyHandler {
     }
   }
 
-  private void handle(Output output, long now) {
+  private void handle(Ready output, long now) {
     output.transitions().forEach(stateMachine::onRoleChanged);
     leaseQuorum.onOutput(output, now);
     sendAll(output.messages());
@@ -184,7 +184,7 @@ final class ReadyHandler {
     stateMachine.onAppliedIndexAdvanced(index);
   }
 
-  private void installSnapshot(SnapshotMeta meta, Output output) {
+  private void installSnapshot(SnapshotMeta meta, Ready output) {
     var files = Invariant.present(offered, "files of the snapshot to install");
     offered = null;
     installing = output;

@@ -17,7 +17,7 @@ import dev.cairn.multiraft.transport.OutgoingSnapshot;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.multiraft.transport.Transport;
 import dev.cairn.raft.RaftConfig;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.HashMap;
@@ -98,7 +98,7 @@ final class FakeFollower {
             Duration.ofMillis(250),
             20,
             Settings.DEFAULTS);
-    var start = new Group.Start(3, self, Configuration.ofVoters(1, 2, 4), RaftConfig.INITIAL_INDEX);
+    var start = new Group.Start(3, self, ConfState.ofVoters(1, 2, 4), RaftConfig.INITIAL_INDEX);
     var config = new RaftConfig(10, 2, 1 << 20, 256, 64L << 20, 8L << 20, true, true, false);
     var logic = fake(Logic.class, results);
     var poller =

@@ -6,8 +6,8 @@ import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Periodic;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.net.tls.Tls;
-import dev.cairn.net.tls.TlsConfig;
+import dev.cairn.rpc.tls.Tls;
+import dev.cairn.rpc.tls.TlsConfig;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.nio.file.Path;
@@ -94,7 +94,8 @@ public final class AccessControl implements AutoCloseable {
     if (!rolesPath.isEmpty() && !isMutual) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
-          "security.roles-path requires mutual TLS: set the paths of a CA certificate, a certificate and a key");
+          "security.roles-path requires mutual TLS: set the paths of a CA certificate, a"
+              + " certificate and a key");
     }
     if (rolesPath.isEmpty() && !auditLogPath.isEmpty()) {
       throw new CairnException(

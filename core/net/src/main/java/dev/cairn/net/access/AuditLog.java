@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Loop;
-import dev.cairn.net.channel.HostPort;
+import dev.cairn.rpc.channel.HostPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Instant;

@@ -2,7 +2,7 @@ package dev.cairn.net.access;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.tls.Tls;
 import io.netty.util.NetUtil;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
@@ -86,7 +86,8 @@ public record OwnCertificate(Tls tls, List<String> hosts) {
       }
       if (tls.isMutual() && !usages.contains(CLIENT_AUTH)) {
         problems.add(
-            "lacks the extended key usage clientAuth, which a server needs to connect to the others");
+            "lacks the extended key usage clientAuth, which a server needs to connect to the"
+                + " others");
       }
     }
     return problems;

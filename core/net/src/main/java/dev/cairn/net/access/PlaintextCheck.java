@@ -2,7 +2,7 @@ package dev.cairn.net.access;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.net.channel.HostPort;
+import dev.cairn.rpc.channel.HostPort;
 import java.net.InetSocketAddress;
 
 /// Refuses to listen without TLS on an address that other machines can reach.

@@ -2,9 +2,9 @@ package dev.cairn.net.http;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.net.channel.EventLoops;
 import dev.cairn.net.limit.ConnectionLimit;
 import dev.cairn.net.limit.LimitedPort;
+import dev.cairn.rpc.channel.EventLoops;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelInitializer;

@@ -2,8 +2,8 @@ package dev.cairn.net.http;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.net.channel.HostPort;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.channel.HostPort;
+import dev.cairn.rpc.tls.Tls;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -2,7 +2,7 @@ package dev.cairn.net.ready;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.net.access.OwnCertificate;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.tls.Tls;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.security.cert.X509Certificate;
@@ -25,17 +25,17 @@ public final class CertificateChecks {
   private CertificateChecks() {}
 
   /// `certificate`, which has the given grade, and `certificate-expiry`.
-  public static List<ReadyCheck> of(OwnCertificate own, Grade grade, Clock clock) {
+  public static List<ReadyCheck> of(OwnCertificate own, ReadinessLevel grade, Clock clock) {
     return List.of(
         new NamedCheck(
             "certificate",
             Subsystem.RESOURCES,
             grade,
-            () -> Finding.unless(own.problem(), Map.of())),
+            () -> CheckResult.unless(own.problem(), Map.of())),
         new NamedCheck(
             "certificate-expiry",
             Subsystem.RESOURCES,
-            Grade.ADVISORY,
+            ReadinessLevel.ADVISORY,
             () -> expiry(own.tls(), Instant.ofEpochMilli(clock.wallMillis()))));
   }
 
@@ -51,7 +51,7 @@ public final class CertificateChecks {
         .register(registry);
   }
 
-  private static Finding expiry(Tls tls, Instant now) {
+  private static CheckResult expiry(Tls tls, Instant now) {
     var due = new ArrayList<String>();
     relied(tls)
         .forEach((name, certificate) -> {
@@ -65,7 +65,7 @@ public final class CertificateChecks {
                     .formatted(name, left.isNegative() ? "expired" : "expires", end));
           }
         });
-    return Finding.unless(String.join("; ", due), Map.of());
+    return CheckResult.unless(String.join("; ", due), Map.of());
   }
 
   /// The first of the chain to expire, and its CA. The CA file may also hold others, and earlier

@@ -75,15 +75,15 @@ final class CheckState {
   }
 
   private void recordFailure(String message) {
-    updateReport(Finding.notReady(message), report.failures() + 1);
+    updateReport(CheckResult.notReady(message), report.failures() + 1);
   }
 
-  void onResult(Finding finding) {
+  void onResult(CheckResult finding) {
     running = false;
     updateReport(finding, 0);
   }
 
-  private void updateReport(Finding finding, int failures) {
+  private void updateReport(CheckResult finding, int failures) {
     long now = clock.wallMillis();
     var previous = report;
     boolean changed = finding.isReady() != previous.isReadyNow();
@@ -116,7 +116,7 @@ final class CheckState {
     return report.failures() > 0 || clock.monotonicNanos() - changedNanos >= WARN_AFTER.toNanos();
   }
 
-  private void logChange(Finding finding) {
+  private void logChange(CheckResult finding) {
     if (finding.isReady()) {
       if (hasWarned) {
         hasWarned = false;

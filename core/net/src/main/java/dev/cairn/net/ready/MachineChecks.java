@@ -22,18 +22,18 @@ public final class MachineChecks {
         new NamedCheck(
             "file-descriptors",
             Subsystem.RESOURCES,
-            Grade.FULL,
+            ReadinessLevel.FULL,
             MachineChecks::checkFileDescriptors),
-        new NamedCheck("heap", Subsystem.RESOURCES, Grade.FULL, MachineChecks::checkHeap));
+        new NamedCheck("heap", Subsystem.RESOURCES, ReadinessLevel.FULL, MachineChecks::checkHeap));
   }
 
-  private static Finding checkFileDescriptors() {
+  private static CheckResult checkFileDescriptors() {
     if (!(ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix)) {
-      return Finding.READY;
+      return CheckResult.READY;
     }
     long open = SystemProcess.openDescriptors().orElseGet(unix::getOpenFileDescriptorCount);
     long max = unix.getMaxFileDescriptorCount();
-    return Finding.unless(
+    return CheckResult.unless(
         isFull(open, max)
             ? "%d of %d file descriptors are in use; raise the limit (ulimit -n)"
                 .formatted(open, max)
@@ -44,7 +44,7 @@ public final class MachineChecks {
   /// Checks heap usage after GC. Surviving objects end up in the old generation, which may be much
   /// smaller than the heap. The generations of a concurrent collector share the whole heap, and it
   /// needs a part of that to copy objects.
-  private static Finding checkHeap() {
+  private static CheckResult checkHeap() {
     long used = 0;
     long max = 0;
     boolean isConcurrent = false;
@@ -61,7 +61,7 @@ public final class MachineChecks {
     if (isConcurrent) {
       max = max / 100 * CONCURRENT_USABLE_PERCENT;
     }
-    return Finding.unless(
+    return CheckResult.unless(
         max > 0 && isFull(used, max)
             ? "%d of %d MiB for long-lived objects are in use after GC; give the process more memory"
                 .formatted(used >> 20, max >> 20)

@@ -8,14 +8,15 @@ import java.util.function.Supplier;
 public record NamedCheck(
     String name,
     Subsystem subsystem,
-    Grade grade,
+    ReadinessLevel grade,
     boolean isAboutStarting,
     Duration interval,
     Duration timeout,
-    Supplier<Finding> looking)
+    Supplier<CheckResult> looking)
     implements ReadyCheck {
   /// Creates a check that runs once a second and is not a startup check.
-  public NamedCheck(String name, Subsystem subsystem, Grade grade, Supplier<Finding> looking) {
+  public NamedCheck(
+      String name, Subsystem subsystem, ReadinessLevel grade, Supplier<CheckResult> looking) {
     this(name, subsystem, grade, false, Duration.ofSeconds(1), Duration.ofSeconds(5), looking);
   }
 
@@ -42,7 +43,7 @@ public record NamedCheck(
   }
 
   @Override
-  public Finding look() {
+  public CheckResult look() {
     return looking.get();
   }
 }

@@ -40,10 +40,11 @@ public final class Readiness implements AutoCloseable {
 
   private record State(boolean isBasic, boolean isFull, List<CheckReport> checks) {
     static State of(List<CheckReport> checks) {
-      return new State(isReady(Grade.BASIC, checks), isReady(Grade.FULL, checks), checks);
+      return new State(
+          isReady(ReadinessLevel.BASIC, checks), isReady(ReadinessLevel.FULL, checks), checks);
     }
 
-    private static boolean isReady(Grade grade, List<CheckReport> checks) {
+    private static boolean isReady(ReadinessLevel grade, List<CheckReport> checks) {
       return checks.stream()
           .allMatch(report -> report.check().grade().compareTo(grade) > 0 || report.isReady(false));
     }
@@ -106,7 +107,7 @@ public final class Readiness implements AutoCloseable {
   }
 
   /// Whether all checks up to that grade are ready.
-  public boolean isReady(Grade grade) {
+  public boolean isReady(ReadinessLevel grade) {
     var now = state;
     return switch (grade) {
       case BASIC -> now.isBasic;
@@ -166,7 +167,7 @@ public final class Readiness implements AutoCloseable {
       var finding = Objects.requireNonNull(checkState.check().look(), "the check returned null");
       return () -> checkState.onResult(finding);
     } catch (CairnException failure) {
-      return () -> checkState.onResult(Finding.notReady(String.valueOf(failure.getMessage())));
+      return () -> checkState.onResult(CheckResult.notReady(String.valueOf(failure.getMessage())));
     } catch (Throwable thrown) {
       return () -> checkState.onException(thrown);
     }

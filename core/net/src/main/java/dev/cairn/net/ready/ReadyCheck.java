@@ -18,7 +18,7 @@ public interface ReadyCheck {
   }
 
   /// The lowest grade that requires this check.
-  Grade grade();
+  ReadinessLevel grade();
 
   /// Whether this is a startup check: once it has passed, it counts as ready, except in queries
   /// with `live`.
@@ -38,5 +38,5 @@ public interface ReadyCheck {
 
   /// Runs the check. Never called concurrently; may block. Throwing
   /// [dev.cairn.base.error.CairnException] is the same as returning "not ready" with its message.
-  Finding look();
+  CheckResult look();
 }

@@ -15,7 +15,7 @@ public final class ReadyMetrics {
         .help("1 if /ready returns 200 for this level, otherwise 0")
         .labelNames("level")
         .callback(gauge -> {
-          for (var grade : Grade.values()) {
+          for (var grade : ReadinessLevel.values()) {
             gauge.call(readiness.isReady(grade) ? 1 : 0, grade.name().toLowerCase(Locale.ROOT));
           }
         })

@@ -14,14 +14,14 @@ import java.util.Set;
 /// live                startup checks that have passed once can fail again
 /// exclude=NAME        ignore this check; may be repeated
 /// ```
-record ReadyQuery(Grade grade, boolean verbose, boolean live, Set<String> excluded) {
+record ReadyQuery(ReadinessLevel grade, boolean verbose, boolean live, Set<String> excluded) {
   ReadyQuery {
     excluded = Set.copyOf(excluded);
   }
 
   /// @throws IllegalArgumentException for an invalid query, with a message for the client
   static ReadyQuery parse(String query) {
-    var grade = Grade.BASIC;
+    var grade = ReadinessLevel.BASIC;
     boolean verbose = false;
     boolean live = false;
     var excluded = new HashSet<String>();
@@ -44,11 +44,11 @@ record ReadyQuery(Grade grade, boolean verbose, boolean live, Set<String> exclud
     return new ReadyQuery(grade, verbose, live, excluded);
   }
 
-  private static Grade grade(String value) {
+  private static ReadinessLevel grade(String value) {
     return switch (value) {
-      case "basic" -> Grade.BASIC;
-      case "full" -> Grade.FULL;
-      case "advisory" -> Grade.ADVISORY;
+      case "basic" -> ReadinessLevel.BASIC;
+      case "full" -> ReadinessLevel.FULL;
+      case "advisory" -> ReadinessLevel.ADVISORY;
       default ->
           throw new IllegalArgumentException(
               "level must be basic, full or advisory, not '" + value + "'");
@@ -66,8 +66,8 @@ record ReadyQuery(Grade grade, boolean verbose, boolean live, Set<String> exclud
 
   /// Whether a failure of the check is shown as a warning, without affecting the result.
   boolean warnsOf(CheckReport report) {
-    return grade == Grade.FULL
-        && report.check().grade() == Grade.ADVISORY
+    return grade == ReadinessLevel.FULL
+        && report.check().grade() == ReadinessLevel.ADVISORY
         && !excluded.contains(report.check().name());
   }
 

@@ -36,7 +36,7 @@ public final class ReadyRoutes {
   }
 
   private static StatusReply respond(Readiness readiness, String query) {
-    if (query.isEmpty() && readiness.isReady(Grade.BASIC)) {
+    if (query.isEmpty() && readiness.isReady(ReadinessLevel.BASIC)) {
       return OK;
     }
     return withParsedQuery(
@@ -63,7 +63,7 @@ public final class ReadyRoutes {
           return respond(
               selected,
               new ReadyQuery(
-                  Grade.ADVISORY, request.verbose(), request.live(), request.excluded()));
+                  ReadinessLevel.ADVISORY, request.verbose(), request.live(), request.excluded()));
         });
   }
 

@@ -1,8 +1,8 @@
 package dev.cairn.net.ready;
 
 import dev.cairn.base.error.CairnException;
-import dev.cairn.net.channel.ChannelPool;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.channel.ChannelPool;
+import dev.cairn.rpc.placement.PdClient;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

@@ -14,17 +14,17 @@ public final class ThreadsCheck {
 
   /// Creates the check for the given loops.
   public static ReadyCheck of(WatchedLoops threads) {
-    return new NamedCheck("threads", Subsystem.WORKERS, Grade.FULL, () -> check(threads));
+    return new NamedCheck("threads", Subsystem.WORKERS, ReadinessLevel.FULL, () -> check(threads));
   }
 
-  private static Finding check(WatchedLoops threads) {
+  private static CheckResult check(WatchedLoops threads) {
     var stalled = new TreeMap<>(threads.silent());
     stalled.values().removeIf(time -> time.compareTo(STALL_TIMEOUT) < 0);
     var names =
         stalled.entrySet().stream()
             .map(entry -> entry.getKey() + " for " + entry.getValue().toSeconds() + " s")
             .collect(Collectors.joining(", "));
-    return Finding.unless(
+    return CheckResult.unless(
         names.isEmpty() ? "" : "threads are unresponsive: " + names,
         Map.of("threads", threads.count()));
   }

@@ -2,9 +2,9 @@ package dev.cairn.net.recovery;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.net.channel.HostPort;
 import dev.cairn.net.http.JsonHttpClient;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.channel.HostPort;
+import dev.cairn.rpc.tls.Tls;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package dev.cairn.net.revocation;
 import dev.cairn.base.env.LineFile;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.net.tls.KeyHashes;
+import dev.cairn.rpc.tls.KeyHashes;
 import java.io.IOException;
 import java.util.HashMap;
 
@@ -34,7 +34,8 @@ record RevocationFile(LineFile file) {
     throw new CairnException(
         ErrorCode.FILE_CORRUPT,
         file.path()
-            + " does not match its checksum; copy it from another server, or delete it so that this server gets the revoked keys from PD");
+            + " does not match its checksum; copy it from another server, or delete it so that this"
+            + " server gets the revoked keys from PD");
   }
 
   void write(RevokedKeys keys) throws IOException {

@@ -2,7 +2,7 @@ package dev.cairn.net.revocation;
 
 import dev.cairn.net.status.StatusReply;
 import dev.cairn.net.status.StatusRoute;
-import dev.cairn.net.tls.KeyHashes;
+import dev.cairn.rpc.tls.KeyHashes;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;

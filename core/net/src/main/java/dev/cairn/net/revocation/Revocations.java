@@ -3,7 +3,7 @@ package dev.cairn.net.revocation;
 import dev.cairn.base.env.Disk;
 import dev.cairn.base.env.LineFile;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.tls.Tls;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

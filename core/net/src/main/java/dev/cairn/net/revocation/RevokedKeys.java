@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.google.common.hash.Hashing;
 import dev.cairn.net.json.Json;
-import dev.cairn.net.tls.KeyHashes;
+import dev.cairn.rpc.tls.KeyHashes;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;

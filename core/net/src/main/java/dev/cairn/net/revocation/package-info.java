@@ -1,4 +1,4 @@
-/// Stores and distributes the revoked keys, which `net.tls` enforces.
+/// Stores and distributes the revoked keys, which `rpc.tls` enforces.
 ///
 /// The set only grows, so any two copies merge by union, without revisions or a quorum. Start with
 /// [dev.cairn.net.revocation.Revocations].

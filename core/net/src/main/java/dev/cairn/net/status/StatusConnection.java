@@ -146,9 +146,9 @@ final class StatusConnection extends SimpleChannelInboundHandler<FullHttpRequest
     return type == null && !headers.contains(HttpHeaderNames.ORIGIN) ? "application/json" : type;
   }
 
-  private static Visitor visitor(ChannelHandlerContext context, HttpHeaders headers) {
+  private static HttpCaller visitor(ChannelHandlerContext context, HttpHeaders headers) {
     var sslHandler = context.pipeline().get(SslHandler.class);
-    return Visitor.of(
+    return HttpCaller.of(
         context.channel().remoteAddress(),
         context.channel().localAddress(),
         headers::contains,

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// @param path the full path, starting with a slash; matched exactly
 /// @param reading handles GET and HEAD, given the raw query without `?` (empty if there is none)
-/// @param changing handles POST, given the JSON body, for callers that pass [Visitor#isTrusted];
+/// @param changing handles POST, given the JSON body, for callers that pass [HttpCaller#isTrusted];
 ///   null for a read-only route
 /// @param isGuarded whether reads also require a trusted caller, being expensive or sensitive
 /// @param isKnown whether reads are cheap and non-blocking, and so run on the I/O thread

@@ -1,6 +1,6 @@
 package dev.cairn.net.status;
 
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.tls.Tls;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -46,7 +46,7 @@ final class StatusRouter {
       @Nullable String contentType,
       String body,
       boolean isFromTidb,
-      Supplier<Visitor> visitor) {
+      Supplier<HttpCaller> visitor) {
     boolean isRead() {
       return method.equals("GET") || method.equals("HEAD");
     }
@@ -73,7 +73,7 @@ final class StatusRouter {
     }
     if (request.isRead()) {
       return route.isGuarded() && !request.visitor.get().isTrusted(tls)
-          ? Visitor.refusal(route.path())
+          ? HttpCaller.refusal(route.path())
           : handle(route.path(), route.reading(), request.query);
     }
     var postHandler = route.changing();
@@ -82,7 +82,7 @@ final class StatusRouter {
           405, request.method + " is not allowed; use " + route.methods() + "\n");
     }
     if (!request.visitor.get().isTrusted(tls)) {
-      return Visitor.refusal("POST " + route.path());
+      return HttpCaller.refusal("POST " + route.path());
     }
     if (request.contentType == null || !request.contentType.startsWith("application/json")) {
       return StatusReply.text(415, "send JSON, with Content-Type: application/json\n");

@@ -2,9 +2,9 @@ package dev.cairn.net.status;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.net.access.CertificateNames;
-import dev.cairn.net.tls.Credentials;
-import dev.cairn.net.tls.KeyHashes;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.tls.Credentials;
+import dev.cairn.rpc.tls.KeyHashes;
+import dev.cairn.rpc.tls.Tls;
 
 /// Reports the certificates that a server has loaded, which can be older than its files.
 public final class TlsRoute {

@@ -3,12 +3,12 @@ package dev.cairn.net.warmup;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
-import dev.cairn.net.channel.HostPort;
-import dev.cairn.net.ready.Finding;
-import dev.cairn.net.ready.Grade;
+import dev.cairn.net.ready.CheckResult;
 import dev.cairn.net.ready.NamedCheck;
+import dev.cairn.net.ready.ReadinessLevel;
 import dev.cairn.net.ready.ReadyCheck;
 import dev.cairn.net.ready.Subsystem;
+import dev.cairn.rpc.channel.HostPort;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Map;
@@ -157,16 +157,17 @@ public final class WarmUp implements AutoCloseable {
 
   /// The readiness check `warm-up`.
   public ReadyCheck check() {
-    return new NamedCheck("warm-up", Subsystem.WORKERS, Grade.BASIC, this::finding).aboutStarting();
+    return new NamedCheck("warm-up", Subsystem.WORKERS, ReadinessLevel.BASIC, this::finding)
+        .aboutStarting();
   }
 
-  private Finding finding() {
+  private CheckResult finding() {
     var message =
         isFinished
             ? ""
             : "waiting for the warm-up, which takes a few seconds once the server has started";
     var cause = failure.get();
-    return Finding.unless(
+    return CheckResult.unless(
         message,
         cause == null
             ? Map.of("rounds", rounds.get())

@@ -24,15 +24,16 @@ final class ReadinessTest {
 
   private final Env env = SystemEnv.create();
   private final AtomicReference<Throwable> fatal = new AtomicReference<>();
-  private final AtomicReference<Finding> disk = new AtomicReference<>(Finding.READY);
-  private final AtomicReference<Finding> peers =
-      new AtomicReference<>(Finding.notReady("3 of 4 Regions have caught up"));
-  private final ReadyCheck diskCheck = check("disk", Grade.FULL, disk);
+  private final AtomicReference<CheckResult> disk = new AtomicReference<>(CheckResult.READY);
+  private final AtomicReference<CheckResult> peers =
+      new AtomicReference<>(CheckResult.notReady("3 of 4 Regions have caught up"));
+  private final ReadyCheck diskCheck = check("disk", ReadinessLevel.FULL, disk);
   private final ReadyCheck peersCheck =
-      check("peers-caught-up", Grade.BASIC, peers).aboutStarting();
+      check("peers-caught-up", ReadinessLevel.BASIC, peers).aboutStarting();
   private Readiness readiness = new Readiness(env, "ready", List.of(), fatal::set);
 
-  private static NamedCheck check(String name, Grade grade, AtomicReference<Finding> finding) {
+  private static NamedCheck check(
+      String name, ReadinessLevel grade, AtomicReference<CheckResult> finding) {
     return new NamedCheck(name, Subsystem.RAFT, grade, finding::get).every(OFTEN);
   }
 
@@ -67,8 +68,8 @@ final class ReadinessTest {
   void nothingIsReadyBeforeTheFirstRun() {
     readiness.close();
     readiness = new Readiness(env, "ready", List.of(diskCheck), fatal::set);
-    assertThat(readiness.isReady(Grade.BASIC)).isTrue();
-    assertThat(readiness.isReady(Grade.FULL)).isFalse();
+    assertThat(readiness.isReady(ReadinessLevel.BASIC)).isTrue();
+    assertThat(readiness.isReady(ReadinessLevel.FULL)).isFalse();
     assertThat(get("/ready", "level=full").text()).isEqualTo("disk: not checked yet\n");
   }
 
@@ -82,22 +83,22 @@ final class ReadinessTest {
             assertThat(get("/ready", "").text())
                 .isEqualTo("peers-caught-up: 3 of 4 Regions have caught up\n"));
     assertThat(get("/ready", "level=full").status()).isEqualTo(503);
-    peers.set(Finding.READY);
+    peers.set(CheckResult.READY);
     awaitStatus("/ready", "level=full", 200);
-    disk.set(Finding.notReady("the disk is full"));
+    disk.set(CheckResult.notReady("the disk is full"));
     awaitStatus("/ready", "level=full", 503);
     assertThat(get("/ready", "").text()).isEqualTo("ok\n");
     assertThat(get("/ready", "level=full&exclude=disk").status()).isEqualTo(200);
-    disk.set(Finding.READY);
+    disk.set(CheckResult.READY);
     awaitStatus("/ready", "level=full", 200);
   }
 
   @Test
   void aStartupCheckFailsAgainOnlyInTheLiveView() {
-    peers.set(Finding.READY);
+    peers.set(CheckResult.READY);
     open(peersCheck);
     awaitStatus("/ready", "", 200);
-    peers.set(Finding.notReady("0 of 4 Regions have caught up"));
+    peers.set(CheckResult.notReady("0 of 4 Regions have caught up"));
     awaitStatus("/ready", "live", 503);
     assertThat(get("/ready", "").status()).isEqualTo(200);
     assertThat(get("/ready", "live=false").status()).isEqualTo(200);
@@ -115,8 +116,8 @@ final class ReadinessTest {
           }
 
           @Override
-          public Grade grade() {
-            return Grade.FULL;
+          public ReadinessLevel grade() {
+            return ReadinessLevel.FULL;
           }
 
           @Override
@@ -130,10 +131,10 @@ final class ReadinessTest {
           }
 
           @Override
-          public Finding look() {
+          public CheckResult look() {
             looks.incrementAndGet();
             var _ = end.join();
-            return Finding.READY;
+            return CheckResult.READY;
           }
         };
     open(hanging, diskCheck);
@@ -142,9 +143,9 @@ final class ReadinessTest {
         .untilAsserted(() ->
             assertThat(get("/ready/mine", "").text())
                 .isEqualTo("mine: the check timed out after 20 ms\n"));
-    disk.set(Finding.notReady("the disk is full"));
+    disk.set(CheckResult.notReady("the disk is full"));
     awaitStatus("/ready/disk", "", 503);
-    disk.set(Finding.READY);
+    disk.set(CheckResult.READY);
     awaitStatus("/ready/disk", "", 200);
     await().atMost(WAIT_TIMEOUT).until(() -> looks.get() > 0);
     assertThat(looks).hasValue(1);
@@ -158,7 +159,7 @@ final class ReadinessTest {
         new NamedCheck(
                 "mine",
                 Subsystem.CUSTOM,
-                Grade.FULL,
+                ReadinessLevel.FULL,
                 () -> {
                   throw new IllegalStateException("no idea");
                 })
@@ -171,10 +172,10 @@ final class ReadinessTest {
       assertThat(probe.nextDelay()).isEqualTo(Duration.ofSeconds(seconds));
     }
     probe.startRun();
-    probe.onResult(Finding.notReady("a clear answer, for which somebody may be waiting"));
+    probe.onResult(CheckResult.notReady("a clear answer, for which somebody may be waiting"));
     assertThat(probe.nextDelay()).isEqualTo(Duration.ofSeconds(1));
     probe.startRun();
-    probe.onResult(Finding.READY);
+    probe.onResult(CheckResult.READY);
     assertThat(probe.nextDelay()).isEqualTo(Duration.ofSeconds(2));
 
     open(broken);
@@ -188,7 +189,7 @@ final class ReadinessTest {
 
   @Test
   void theVerboseResponseHasAllDetails() {
-    disk.set(new Finding(false, "the disk is full", Map.of("free_bytes", 12)));
+    disk.set(new CheckResult(false, "the disk is full", Map.of("free_bytes", 12)));
     open(diskCheck, peersCheck);
     awaitStatus("/ready", "live&verbose", 503);
     await()

@@ -8,7 +8,7 @@ import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.port.FreePorts;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.tls.Tls;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;

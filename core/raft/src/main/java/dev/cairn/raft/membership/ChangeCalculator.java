@@ -18,7 +18,7 @@ public final class ChangeCalculator {
   private ChangeCalculator() {}
 
   /// Applies a change as simple, enter-joint or leave-joint, according to its transition.
-  public static ChangeOutcome apply(Configuration current, MembershipChange change) {
+  public static ChangeOutcome apply(ConfState current, MembershipChange change) {
     if (change.leavesJoint()) {
       return leaveJoint(current);
     }
@@ -28,7 +28,7 @@ public final class ChangeCalculator {
   }
 
   /// Applies changes that alter at most one voter.
-  public static ChangeOutcome simple(Configuration current, List<Change> changes) {
+  public static ChangeOutcome simple(ConfState current, List<Change> changes) {
     if (current.isJoint()) {
       return new Refused(
           "cannot make a simple conf change in a joint configuration; leave it first");
@@ -51,7 +51,7 @@ public final class ChangeCalculator {
 
   /// Enters a joint configuration, in which both the old and the new voters count until it is left.
   public static ChangeOutcome enterJoint(
-      Configuration current, List<Change> changes, boolean autoLeave) {
+      ConfState current, List<Change> changes, boolean autoLeave) {
     if (current.isJoint()) {
       return new Refused("already in a joint configuration; leave it first");
     }
@@ -69,12 +69,12 @@ public final class ChangeCalculator {
 
   /// Leaves the joint configuration: only the incoming voters count, and demoted voters become
   /// learners.
-  public static ChangeOutcome leaveJoint(Configuration current) {
+  public static ChangeOutcome leaveJoint(ConfState current) {
     if (!current.isJoint()) {
       return new Refused("not in a joint configuration");
     }
     return new Changed(
-        Configuration.of(current.voters(), current.learners().union(current.learnersNext())));
+        ConfState.of(current.voters(), current.learners().union(current.learnersNext())));
   }
 
   /// A mutable configuration to which changes are applied in turn.
@@ -118,8 +118,8 @@ public final class ChangeCalculator {
       learnersNext = learnersNext.without(peer);
     }
 
-    Configuration configuration(boolean autoLeave) {
-      return new Configuration(voters, outgoing, learners, learnersNext, autoLeave);
+    ConfState configuration(boolean autoLeave) {
+      return new ConfState(voters, outgoing, learners, learnersNext, autoLeave);
     }
   }
 }

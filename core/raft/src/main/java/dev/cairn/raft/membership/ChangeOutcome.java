@@ -3,7 +3,7 @@ package dev.cairn.raft.membership;
 /// The result of a [ChangeCalculator] call.
 public sealed interface ChangeOutcome {
   /// The change is valid and produces this configuration.
-  record Changed(Configuration configuration) implements ChangeOutcome {}
+  record Changed(ConfState configuration) implements ChangeOutcome {}
 
   /// The change is invalid in the current configuration.
   ///

@@ -1,6 +1,6 @@
 package dev.cairn.raft.progress;
 
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import dev.cairn.raft.quorum.Joint;
 import dev.cairn.raft.quorum.PeerSet;
 import java.util.ArrayList;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 public final class ProgressTable {
   private final int maxInflight;
   private final List<PeerProgress> peers = new ArrayList<>();
-  private Joint quorum = Configuration.EMPTY.quorum();
+  private Joint quorum = ConfState.EMPTY.quorum();
 
   /// Empty until [#reconfigure].
   public ProgressTable(int maxInflight) {
@@ -20,7 +20,7 @@ public final class ProgressTable {
   }
 
   /// Switches to a configuration: probes new peers from the end of the log and drops removed ones.
-  public void reconfigure(Configuration next, long lastIndex) {
+  public void reconfigure(ConfState next, long lastIndex) {
     quorum = next.quorum();
     PeerSet members = next.peers();
     peers.removeIf(progress -> !members.contains(progress.peer()));

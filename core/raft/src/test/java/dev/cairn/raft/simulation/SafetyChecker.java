@@ -1,13 +1,13 @@
 package dev.cairn.raft.simulation;
 
 import dev.cairn.raft.Message;
-import dev.cairn.raft.Output;
 import dev.cairn.raft.ReadReady;
+import dev.cairn.raft.Ready;
 import dev.cairn.raft.Transition;
 import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.EntryKind;
 import dev.cairn.raft.log.HardState;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import dev.cairn.raft.role.RoleKind;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -24,7 +24,7 @@ final class SafetyChecker {
   private final Map<EntryId, Long> prefixes = new HashMap<>();
   private final Map<Long, Long> leaders = new HashMap<>();
   private final Map<Ballot, Long> votes = new HashMap<>();
-  private final Map<Long, Configuration> configurations = new HashMap<>();
+  private final Map<Long, ConfState> configurations = new HashMap<>();
   private final TreeMap<Long, Long> committedByTerm = new TreeMap<>();
   private long[] committed = new long[256];
   private long maxCommitted;
@@ -62,7 +62,7 @@ final class SafetyChecker {
   }
 
   /// Checks an output, whose entries are already in the peer's log.
-  void checkOutput(SimPeer peer, Output output) {
+  void checkOutput(SimPeer peer, Ready output) {
     for (Entry entry : output.entries()) {
       Long before =
           prefixes.putIfAbsent(
@@ -153,8 +153,8 @@ final class SafetyChecker {
         state == committedPrefix(entry.index()),
         "state machine safety: " + peer + " applied another " + entry);
     if (entry.kind() == EntryKind.CHANGE) {
-      Configuration now = peer.configuration();
-      Configuration before = configurations.putIfAbsent(entry.index(), now);
+      ConfState now = peer.configuration();
+      ConfState before = configurations.putIfAbsent(entry.index(), now);
       require(before == null || before.equals(now), "two configurations at " + entry.index());
     }
   }

@@ -1,11 +1,11 @@
 package dev.cairn.raft.simulation;
 
-import dev.cairn.raft.Output;
+import dev.cairn.raft.Ready;
 import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.HardState;
 import dev.cairn.raft.log.LogView;
 import dev.cairn.raft.log.SnapshotMeta;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,10 +15,10 @@ public final class SimDisk implements LogView {
   private long beforeFirst;
   private long termBeforeFirst;
   private HardState hardState;
-  private Configuration configuration;
+  private ConfState configuration;
   private long applied;
 
-  public SimDisk(long index, long term, Configuration configuration) {
+  public SimDisk(long index, long term, ConfState configuration) {
     this.beforeFirst = index;
     this.termBeforeFirst = term;
     this.hardState = new HardState(term, 0, index);
@@ -30,7 +30,7 @@ public final class SimDisk implements LogView {
     return hardState;
   }
 
-  public Configuration configuration() {
+  public ConfState configuration() {
     return configuration;
   }
 
@@ -39,7 +39,7 @@ public final class SimDisk implements LogView {
   }
 
   /// Writes an output atomically.
-  public void write(Output output, boolean forgetVote) {
+  public void write(Ready output, boolean forgetVote) {
     SnapshotMeta snapshot = output.snapshot();
     if (snapshot != null) {
       entries.clear();
@@ -60,7 +60,7 @@ public final class SimDisk implements LogView {
   }
 
   /// Flushes the state machine at this index.
-  public void flush(long index, Configuration asOf) {
+  public void flush(long index, ConfState asOf) {
     if (index > applied) {
       applied = index;
       configuration = asOf;

@@ -1,10 +1,10 @@
 package dev.cairn.raft.simulation;
 
 import dev.cairn.raft.Message;
-import dev.cairn.raft.Output;
 import dev.cairn.raft.RaftConfig;
 import dev.cairn.raft.RaftNode;
 import dev.cairn.raft.ReadReady;
+import dev.cairn.raft.Ready;
 import dev.cairn.raft.SnapshotStatus;
 import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.EntryKind;
@@ -12,7 +12,7 @@ import dev.cairn.raft.log.SnapshotMeta;
 import dev.cairn.raft.membership.ChangeCalculator;
 import dev.cairn.raft.membership.ChangeOutcome;
 import dev.cairn.raft.membership.ChangeOutcome.Changed;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import dev.cairn.raft.membership.MembershipChange;
 import dev.cairn.raft.role.RoleKind;
 import java.util.ArrayDeque;
@@ -33,7 +33,7 @@ final class SimPeer {
   private final SplittableRandom random;
 
   private @Nullable RaftNode node;
-  private final Deque<Output> unwritten = new ArrayDeque<>();
+  private final Deque<Ready> unwritten = new ArrayDeque<>();
   private final Deque<Object> unapplied = new ArrayDeque<>();
   private final Map<Long, Long> reads = new HashMap<>();
   private final Map<Long, Long> roundBegan = new HashMap<>();
@@ -42,7 +42,7 @@ final class SimPeer {
   private long lastIndex;
   private long applied;
   private long state;
-  private Configuration configuration;
+  private ConfState configuration;
   private long lastRound;
   private long leaseUntil;
 
@@ -78,7 +78,7 @@ final class SimPeer {
     return node != null && node.role() == RoleKind.LEADER;
   }
 
-  Configuration configuration() {
+  ConfState configuration() {
     return configuration;
   }
 
@@ -153,7 +153,7 @@ final class SimPeer {
     if (!node().hasOutput()) {
       return;
     }
-    Output output = node().takeOutput();
+    Ready output = node().takeOutput();
     SnapshotMeta snapshot = output.snapshot();
     if (snapshot != null) {
       beginPrefixes(snapshot.index());
@@ -183,7 +183,7 @@ final class SimPeer {
     }
   }
 
-  private void recordRounds(Output output) {
+  private void recordRounds(Ready output) {
     for (long round = lastRound + 1; round <= output.roundStarted(); round++) {
       roundBegan.put(round, world.now());
     }
@@ -199,7 +199,7 @@ final class SimPeer {
 
   /// Persists and acknowledges up to `limit` outputs.
   void write(int limit) {
-    Output last = null;
+    Ready last = null;
     for (int i = 0; i < limit && !unwritten.isEmpty(); i++) {
       last = unwritten.removeFirst();
       disk.write(last, world.mutation() == RaftMutant.FORGETS_VOTES);

@@ -4,7 +4,7 @@ import dev.cairn.raft.Message;
 import dev.cairn.raft.ProposeResult.Accepted;
 import dev.cairn.raft.RaftConfig;
 import dev.cairn.raft.SnapshotStatus;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import dev.cairn.raft.membership.MembershipChange;
 import dev.cairn.raft.membership.MembershipChange.Change;
 import dev.cairn.raft.membership.MembershipChange.Kind;
@@ -58,12 +58,12 @@ final class SimulatedGroup {
       votes = id <= voters ? votes.with(id) : votes;
       learns = id > voters && id <= voters + learners ? learns.with(id) : learns;
     }
-    Configuration initial = Configuration.of(votes, learns);
+    ConfState initial = ConfState.of(votes, learns);
     for (int id = 1; id <= MAX_PEERS; id++) {
       SimDisk disk =
           initial.contains(id)
               ? new SimDisk(RaftConfig.INITIAL_INDEX, RaftConfig.INITIAL_TERM, initial)
-              : new SimDisk(0, 0, Configuration.EMPTY);
+              : new SimDisk(0, 0, ConfState.EMPTY);
       SimPeer peer = new SimPeer(id, this, config, disk, random.split());
       peers.add(peer);
       peer.start();
@@ -331,7 +331,7 @@ final class SimulatedGroup {
     }
   }
 
-  private MembershipChange randomChange(Configuration now) {
+  private MembershipChange randomChange(ConfState now) {
     if (now.isJoint()) {
       return MembershipChange.LEAVE_JOINT;
     }

@@ -8,7 +8,7 @@ import dev.cairn.raft.ProposeResult.Accepted;
 import dev.cairn.raft.RaftConfig;
 import dev.cairn.raft.RaftNode;
 import dev.cairn.raft.SnapshotStatus;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import dev.cairn.raft.membership.MembershipChange;
 import dev.cairn.raft.membership.MembershipChange.Kind;
 import dev.cairn.raft.quorum.PeerSet;
@@ -42,10 +42,10 @@ final class Cluster {
 
   /// Voters of a bootstrapped group.
   static Cluster of(long... voters) {
-    return with(CONFIG, Configuration.ofVoters(voters));
+    return with(CONFIG, ConfState.ofVoters(voters));
   }
 
-  static Cluster with(RaftConfig config, Configuration configuration) {
+  static Cluster with(RaftConfig config, ConfState configuration) {
     Cluster cluster = new Cluster();
     PeerSet peers = configuration.peers();
     for (int i = 0; i < peers.size(); i++) {
@@ -54,14 +54,14 @@ final class Cluster {
     return cluster;
   }
 
-  private void add(long id, RaftConfig config, Configuration configuration) {
+  private void add(long id, RaftConfig config, ConfState configuration) {
     SimDisk disk = new SimDisk(5, 5, configuration);
     members.put(id, new Member(this, id, config, disk, (from, _) -> from + (int) id));
   }
 
   /// Adds an uninitialized peer.
   Cluster withUninitialized(long id) {
-    SimDisk disk = new SimDisk(0, 0, Configuration.EMPTY);
+    SimDisk disk = new SimDisk(0, 0, ConfState.EMPTY);
     members.put(id, new Member(this, id, CONFIG, disk, (from, _) -> from + (int) id));
     return this;
   }

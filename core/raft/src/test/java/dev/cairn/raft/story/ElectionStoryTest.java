@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.raft.Message;
 import dev.cairn.raft.RaftConfig;
 import dev.cairn.raft.log.HardState;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import dev.cairn.raft.quorum.PeerSet;
 import dev.cairn.raft.role.RoleKind;
 import org.junit.jupiter.api.Test;
@@ -66,7 +66,7 @@ class ElectionStoryTest {
 
   @Test
   void voterVotesOncePerTermAcrossRestarts() {
-    Cluster cluster = Cluster.with(without(false, false), Configuration.ofVoters(1, 2, 3));
+    Cluster cluster = Cluster.with(without(false, false), ConfState.ofVoters(1, 2, 3));
     cluster.drop(message -> message.from() == 1 && message.to() == 3);
     cluster.node(1).campaign();
     cluster.drop(message -> message instanceof Message.VoteReply || message.to() == 3);
@@ -96,7 +96,7 @@ class ElectionStoryTest {
 
   @Test
   void candidateWithAnOutdatedLogGetsNoVote() {
-    Cluster cluster = Cluster.with(without(false, false), Configuration.ofVoters(1, 2, 3));
+    Cluster cluster = Cluster.with(without(false, false), ConfState.ofVoters(1, 2, 3));
     cluster.elect(1);
     cluster.isolate(3);
     cluster.propose(1, "a");
@@ -128,7 +128,7 @@ class ElectionStoryTest {
 
   @Test
   void withoutPreVoteARejoiningPeerRaisesTheTermButVotersRespectTheLease() {
-    Cluster cluster = Cluster.with(without(false, true), Configuration.ofVoters(1, 2, 3));
+    Cluster cluster = Cluster.with(without(false, true), ConfState.ofVoters(1, 2, 3));
     cluster.elect(1);
     cluster.isolate(3);
     cluster.ticks(40);
@@ -178,7 +178,7 @@ class ElectionStoryTest {
 
   @Test
   void learnersNeitherCampaignNorCount() {
-    Configuration configuration = Configuration.of(PeerSet.of(1, 2), PeerSet.of(3));
+    ConfState configuration = ConfState.of(PeerSet.of(1, 2), PeerSet.of(3));
     Cluster cluster = Cluster.with(Cluster.CONFIG, configuration);
     assertThat(cluster.node(3).campaign()).isFalse();
     cluster.elect(1);
@@ -193,7 +193,7 @@ class ElectionStoryTest {
 
   @Test
   void aLearnerForgetsALeaderThatIsSilentForAnElectionTimeout() {
-    Configuration configuration = Configuration.of(PeerSet.of(1, 2), PeerSet.of(3));
+    ConfState configuration = ConfState.of(PeerSet.of(1, 2), PeerSet.of(3));
     Cluster cluster = Cluster.with(Cluster.CONFIG, configuration);
     cluster.elect(1);
     cluster.ticks(4);
@@ -208,7 +208,7 @@ class ElectionStoryTest {
 
   @Test
   void learnerVotesBecauseItMayHaveBeenPromoted() {
-    Configuration configuration = Configuration.of(PeerSet.of(1, 2), PeerSet.of(3));
+    ConfState configuration = ConfState.of(PeerSet.of(1, 2), PeerSet.of(3));
     Cluster cluster = Cluster.with(Cluster.CONFIG, configuration);
     cluster.node(3).step(new Message.VoteRequest(2, 3, 6, false, 5, 5, false, 5, 5));
     cluster.settle();

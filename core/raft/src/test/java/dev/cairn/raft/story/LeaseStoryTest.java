@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.raft.Message;
 import dev.cairn.raft.RaftConfig;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import dev.cairn.raft.membership.MembershipChange.Kind;
 import dev.cairn.raft.role.RoleKind;
 import org.junit.jupiter.api.Test;
@@ -202,7 +202,7 @@ class LeaseStoryTest {
   void noLeaseWithoutPreVoteOrCheckQuorum() {
     RaftConfig unguarded =
         new RaftConfig(10, 2, 1 << 20, 256, 1 << 20, 1 << 20, false, false, false);
-    Cluster cluster = Cluster.with(unguarded, Configuration.ofVoters(1, 2, 3));
+    Cluster cluster = Cluster.with(unguarded, ConfState.ofVoters(1, 2, 3));
     cluster.elect(1);
     assertThat(cluster.node(1).leaseAllowed()).isFalse();
   }

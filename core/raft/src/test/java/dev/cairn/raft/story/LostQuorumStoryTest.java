@@ -3,7 +3,7 @@ package dev.cairn.raft.story;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.raft.ProposeResult.Accepted;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import dev.cairn.raft.membership.MembershipChange;
 import dev.cairn.raft.membership.MembershipChange.Change;
 import dev.cairn.raft.membership.MembershipChange.Kind;
@@ -153,8 +153,7 @@ class LostQuorumStoryTest {
 
   @Test
   void aLearnerTakesOverWhereNoVoterIsLeft() {
-    Cluster cluster =
-        Cluster.with(Cluster.CONFIG, Configuration.of(PeerSet.of(1, 2), PeerSet.of(3)));
+    Cluster cluster = Cluster.with(Cluster.CONFIG, ConfState.of(PeerSet.of(1, 2), PeerSet.of(3)));
     cluster.elect(1);
     cluster.propose(1, "a");
     cluster.ticks(3);

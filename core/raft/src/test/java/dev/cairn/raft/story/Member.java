@@ -1,15 +1,15 @@
 package dev.cairn.raft.story;
 
 import dev.cairn.raft.ElectionJitter;
-import dev.cairn.raft.Output;
 import dev.cairn.raft.RaftConfig;
 import dev.cairn.raft.RaftNode;
 import dev.cairn.raft.ReadReady;
+import dev.cairn.raft.Ready;
 import dev.cairn.raft.Transition;
 import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.EntryKind;
 import dev.cairn.raft.log.SnapshotMeta;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import dev.cairn.raft.simulation.ChangeCodec;
 import dev.cairn.raft.simulation.SimDisk;
 import java.nio.charset.StandardCharsets;
@@ -26,7 +26,7 @@ final class Member {
   private final RaftConfig config;
   private final SimDisk disk;
   private final ElectionJitter jitter;
-  private final Deque<Output> unwritten = new ArrayDeque<>();
+  private final Deque<Ready> unwritten = new ArrayDeque<>();
   private final List<Entry> applied = new ArrayList<>();
   private final List<ReadReady> reads = new ArrayList<>();
   private final List<Long> droppedReads = new ArrayList<>();
@@ -125,7 +125,7 @@ final class Member {
     if (down || !node.hasOutput()) {
       return write();
     }
-    Output output = node.takeOutput();
+    Ready output = node.takeOutput();
     output.messages().forEach(cluster::post);
     unwritten.add(output);
     reads.addAll(output.reads());
@@ -147,7 +147,7 @@ final class Member {
     if (down || diskHolds || unwritten.isEmpty()) {
       return false;
     }
-    Output output = unwritten.removeFirst();
+    Ready output = unwritten.removeFirst();
     disk.write(output, false);
     SnapshotMeta snapshot = output.snapshot();
     if (snapshot != null) {
@@ -209,7 +209,7 @@ final class Member {
 
   /// Flushes the state machine and compacts the log up to the applied index.
   SnapshotMeta compact() {
-    Configuration now = node.configuration();
+    ConfState now = node.configuration();
     disk.flush(lastApplied, now);
     SnapshotMeta meta = new SnapshotMeta(lastApplied, disk.term(lastApplied), now);
     disk.compact(lastApplied);

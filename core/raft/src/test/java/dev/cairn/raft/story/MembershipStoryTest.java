@@ -3,15 +3,15 @@ package dev.cairn.raft.story;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.raft.Message;
-import dev.cairn.raft.Output;
 import dev.cairn.raft.ProposeResult;
 import dev.cairn.raft.ProposeResult.Accepted;
 import dev.cairn.raft.ProposeResult.Dropped;
 import dev.cairn.raft.ProposeResult.Reason;
 import dev.cairn.raft.RaftNode;
+import dev.cairn.raft.Ready;
 import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.EntryKind;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import dev.cairn.raft.membership.MembershipChange;
 import dev.cairn.raft.membership.MembershipChange.Change;
 import dev.cairn.raft.membership.MembershipChange.Kind;
@@ -330,14 +330,14 @@ class MembershipStoryTest {
     node.step(new Message.Append(1, 2, 6, 6, 6, List.of(changeAt(7)), 6));
     write(cluster, 2);
     node.step(new Message.Append(1, 2, 6, 7, 6, List.of(), 7));
-    Output saving = write(cluster, 2);
+    Ready saving = write(cluster, 2);
     assertThat(saving.committed()).as("not before it is durable that it is committed").isEmpty();
     assertThat(saving.mustSync()).isTrue();
     assertThat(write(cluster, 2).committed()).extracting(Entry::index).containsExactly(7L);
   }
 
-  private static Output write(Cluster cluster, long id) {
-    Output output = cluster.node(id).takeOutput();
+  private static Ready write(Cluster cluster, long id) {
+    Ready output = cluster.node(id).takeOutput();
     cluster.member(id).disk().write(output, false);
     cluster.node(id).onPersisted(output.number());
     return output;
@@ -352,10 +352,10 @@ class MembershipStoryTest {
     Cluster cluster = Cluster.of(1);
     cluster.elect(1);
     RaftNode node = cluster.node(1);
-    Configuration before = node.configuration();
+    ConfState before = node.configuration();
     node.proposeChange(new byte[] {1}, MembershipChange.simple(Kind.ADD_LEARNER, 2));
     write(cluster, 1);
-    Output saving = write(cluster, 1);
+    Ready saving = write(cluster, 1);
     assertThat(saving.committed()).as("not before it is durable that it is committed").isEmpty();
     assertThat(saving.mustSync()).isTrue();
     assertThat(write(cluster, 1).committed()).hasSize(1);

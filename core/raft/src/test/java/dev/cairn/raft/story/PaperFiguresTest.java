@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.raft.Message;
 import dev.cairn.raft.Message.Append;
-import dev.cairn.raft.Output;
 import dev.cairn.raft.RaftConfig;
 import dev.cairn.raft.RaftNode;
+import dev.cairn.raft.Ready;
 import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.HardState;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import dev.cairn.raft.role.RoleKind;
 import dev.cairn.raft.simulation.SimDisk;
 import java.util.ArrayDeque;
@@ -36,9 +36,9 @@ class PaperFiguresTest {
   }
 
   private static SimDisk diskWith(String terms, long term) {
-    SimDisk disk = new SimDisk(SHIFT, SHIFT, Configuration.ofVoters(1, 2));
+    SimDisk disk = new SimDisk(SHIFT, SHIFT, ConfState.ofVoters(1, 2));
     disk.write(
-        new Output(
+        new Ready(
             1,
             new HardState(term + SHIFT, 0, SHIFT),
             log(terms),
@@ -111,7 +111,7 @@ class PaperFiguresTest {
 
   private static void processOutputs(RaftNode node, SimDisk disk, Deque<Message> messages) {
     while (node.hasOutput()) {
-      Output output = node.takeOutput();
+      Ready output = node.takeOutput();
       disk.write(output, false);
       node.onPersisted(output.number());
       output.committed().forEach(entry -> node.onApplied(entry.index()));
@@ -129,7 +129,7 @@ class PaperFiguresTest {
   @Test
   void figure8AnEntryOfAnEarlierTermIsNotCommittedByCounting() {
     RaftConfig oneByOne = new RaftConfig(10, 1, 1, 256, 1 << 20, 1 << 20, false, false, true);
-    Cluster cluster = Cluster.with(oneByOne, Configuration.ofVoters(1, 2, 3, 4, 5));
+    Cluster cluster = Cluster.with(oneByOne, ConfState.ofVoters(1, 2, 3, 4, 5));
     cluster.elect(1);
     // (a) S1 leads and has its entry on S2 only.
     cluster.onlyBetween(1, 2);

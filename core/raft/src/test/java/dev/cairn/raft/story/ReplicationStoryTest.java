@@ -12,7 +12,7 @@ import dev.cairn.raft.ProposeResult.Reason;
 import dev.cairn.raft.RaftConfig;
 import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.EntryKind;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -149,7 +149,7 @@ class ReplicationStoryTest {
 
   @Test
   void inflightLimitBoundsAppendsToASilentFollower() {
-    Cluster cluster = Cluster.with(config(1, 4, 1 << 20, 1 << 20), Configuration.ofVoters(1, 2, 3));
+    Cluster cluster = Cluster.with(config(1, 4, 1 << 20, 1 << 20), ConfState.ofVoters(1, 2, 3));
     cluster.elect(1);
     cluster.ticks(2);
     cluster.isolate(3);
@@ -168,7 +168,7 @@ class ReplicationStoryTest {
   @Test
   void messageSizeIsLimitedExceptForASingleLargeEntry() {
     Cluster cluster =
-        Cluster.with(config(3 * WEIGHT, 256, 1 << 20, 1 << 20), Configuration.ofVoters(1, 2));
+        Cluster.with(config(3 * WEIGHT, 256, 1 << 20, 1 << 20), ConfState.ofVoters(1, 2));
     cluster.elect(1);
     cluster.clearSent();
     for (int i = 0; i < 7; i++) {
@@ -216,7 +216,7 @@ class ReplicationStoryTest {
   @Test
   void uncommittedBytesAreBounded() {
     Cluster cluster =
-        Cluster.with(config(1 << 20, 256, 2 * WEIGHT, 1 << 20), Configuration.ofVoters(1, 2, 3));
+        Cluster.with(config(1 << 20, 256, 2 * WEIGHT, 1 << 20), ConfState.ofVoters(1, 2, 3));
     cluster.elect(1);
     cluster.isolate(1);
     cluster.propose(1, "a");
@@ -234,8 +234,7 @@ class ReplicationStoryTest {
 
   @Test
   void singleProposalOverTheLimitIsAccepted() {
-    Cluster cluster =
-        Cluster.with(config(1 << 20, 256, 10, 1 << 20), Configuration.ofVoters(1, 2, 3));
+    Cluster cluster = Cluster.with(config(1 << 20, 256, 10, 1 << 20), ConfState.ofVoters(1, 2, 3));
     cluster.elect(1);
     cluster.propose(1, "much larger than ten bytes");
     cluster.ticks(2);
@@ -245,7 +244,7 @@ class ReplicationStoryTest {
   @Test
   void committedEntriesArePaginated() {
     Cluster cluster =
-        Cluster.with(config(1 << 20, 256, 1 << 20, 3 * WEIGHT), Configuration.ofVoters(1, 2, 3));
+        Cluster.with(config(1 << 20, 256, 1 << 20, 3 * WEIGHT), ConfState.ofVoters(1, 2, 3));
     cluster.elect(1);
     cluster.member(2).batches().clear();
     for (int i = 0; i < 10; i++) {
@@ -284,7 +283,7 @@ class ReplicationStoryTest {
     quiet.propose(1, "a");
     assertThat(quiet.member(2).applied()).isEmpty();
     RaftConfig loud = new RaftConfig(10, 2, 1 << 20, 8, 1 << 20, 1 << 20, true, true, true);
-    Cluster cluster = Cluster.with(loud, Configuration.ofVoters(1, 2, 3));
+    Cluster cluster = Cluster.with(loud, ConfState.ofVoters(1, 2, 3));
     cluster.elect(1);
     cluster.propose(1, "a");
     cluster.assertApplied("a");

@@ -6,7 +6,7 @@ import dev.cairn.raft.Message;
 import dev.cairn.raft.PeerStatus;
 import dev.cairn.raft.SnapshotStatus;
 import dev.cairn.raft.log.SnapshotMeta;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import org.junit.jupiter.api.Test;
 
 /// Snapshots (Raft paper section 7).
@@ -33,7 +33,7 @@ class SnapshotStoryTest {
     cluster.dropNothing();
     cluster.ticks(6);
     assertThat(cluster.member(3).installed())
-        .isEqualTo(new SnapshotMeta(16, 6, Configuration.ofVoters(1, 2, 3)));
+        .isEqualTo(new SnapshotMeta(16, 6, ConfState.ofVoters(1, 2, 3)));
     cluster.propose(1, "y");
     cluster.ticks(2);
     assertThat(cluster.node(3).commit()).isEqualTo(cluster.node(1).commit());

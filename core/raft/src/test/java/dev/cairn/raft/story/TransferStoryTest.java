@@ -6,7 +6,7 @@ import dev.cairn.raft.Message;
 import dev.cairn.raft.ProposeResult;
 import dev.cairn.raft.ProposeResult.Dropped;
 import dev.cairn.raft.ProposeResult.Reason;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import dev.cairn.raft.membership.MembershipChange.Kind;
 import dev.cairn.raft.quorum.PeerSet;
 import org.junit.jupiter.api.Test;
@@ -72,8 +72,7 @@ class TransferStoryTest {
 
   @Test
   void onlyAnotherVoterCanBeTheTarget() {
-    Cluster cluster =
-        Cluster.with(Cluster.CONFIG, Configuration.of(PeerSet.of(1, 2), PeerSet.of(3)));
+    Cluster cluster = Cluster.with(Cluster.CONFIG, ConfState.of(PeerSet.of(1, 2), PeerSet.of(3)));
     assertThat(cluster.node(1).transferLeader(2)).as("there is no leader").isFalse();
     cluster.elect(1);
     assertThat(cluster.node(1).transferLeader(1)).isFalse();

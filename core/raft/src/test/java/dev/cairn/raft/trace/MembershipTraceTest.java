@@ -6,7 +6,7 @@ import dev.cairn.raft.membership.ChangeCalculator;
 import dev.cairn.raft.membership.ChangeOutcome;
 import dev.cairn.raft.membership.ChangeOutcome.Changed;
 import dev.cairn.raft.membership.ChangeOutcome.Refused;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import dev.cairn.raft.membership.MembershipChange.Change;
 import dev.cairn.raft.membership.MembershipChange.Kind;
 import dev.cairn.raft.progress.PeerProgress;
@@ -27,7 +27,7 @@ class MembershipTraceTest {
         "confchange/zero.txt"
       })
   void confChangesMatchTheTrace(String file) {
-    Configuration configuration = Configuration.EMPTY;
+    ConfState configuration = ConfState.EMPTY;
     ProgressTable progress = new ProgressTable(256);
     long lastIndex = 0;
     List<TraceCase> cases = TraceCase.read(file);
@@ -50,7 +50,7 @@ class MembershipTraceTest {
     }
   }
 
-  private static ChangeOutcome change(Configuration now, TraceCase trace) {
+  private static ChangeOutcome change(ConfState now, TraceCase trace) {
     List<Change> changes = trace.input().stream().map(MembershipTraceTest::change).toList();
     return switch (trace.command()) {
       case "simple" -> ChangeCalculator.simple(now, changes);
@@ -73,7 +73,7 @@ class MembershipTraceTest {
     return new Change(kind, Long.parseLong(token.substring(1)));
   }
 
-  private static List<String> describe(Configuration configuration, ProgressTable progress) {
+  private static List<String> describe(ConfState configuration, ProgressTable progress) {
     List<String> lines = new ArrayList<>();
     lines.add(configuration.toString());
     for (PeerProgress peer : progress.all()) {

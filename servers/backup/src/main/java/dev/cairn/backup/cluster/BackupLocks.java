@@ -11,7 +11,7 @@ import dev.cairn.client.txn.Rpc;
 import dev.cairn.client.txn.TxnCluster;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.mvcc.record.StoredKeys;
-import dev.cairn.net.txn.DamagedTxnException;
+import dev.cairn.rpc.txn.DamagedTxnException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -121,7 +121,7 @@ final class BackupLocks implements AutoCloseable {
     }
 
     @Override
-    public Optional<Led> region(Key stored) {
+    public Optional<RegionLeader> region(Key stored) {
       return cluster.region(stored);
     }
 
@@ -131,8 +131,8 @@ final class BackupLocks implements AutoCloseable {
     }
 
     @Override
-    public void atOnce(List<Runnable> tasks) {
-      cluster.atOnce(tasks);
+    public void runInParallel(List<Runnable> tasks) {
+      cluster.runInParallel(tasks);
     }
 
     @Override

@@ -11,10 +11,10 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.net.placement.LogTaskClient;
-import dev.cairn.net.placement.PdCall;
-import dev.cairn.net.placement.PdClient;
-import dev.cairn.net.placement.PdRefusedException;
+import dev.cairn.rpc.placement.LogTaskClient;
+import dev.cairn.rpc.placement.PdCall;
+import dev.cairn.rpc.placement.PdClient;
+import dev.cairn.rpc.placement.PdRefusedException;
 import io.grpc.MethodDescriptor;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -64,7 +64,8 @@ public final class BackupScheduleClient {
       super(
           ErrorCode.REQUEST_FAILED,
           server
-              + " is of a release without backup schedules; upgrade all PD members and stores first",
+              + " is of a release without backup schedules; upgrade all PD members and stores"
+              + " first",
           cause);
     }
   }

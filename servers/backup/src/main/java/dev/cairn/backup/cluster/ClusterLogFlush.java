@@ -5,8 +5,8 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.net.channel.Deadline;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.channel.Deadline;
+import dev.cairn.rpc.placement.PdClient;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -44,7 +44,8 @@ public final class ClusterLogFlush {
     /// Why an incomplete flush has not reached its target.
     public String cause() {
       return problems.isEmpty()
-          ? "all stores flushed, so an open transaction, a running scan or a Region without a leader holds the checkpoint"
+          ? "all stores flushed, so an open transaction, a running scan or a Region without a"
+                + " leader holds the checkpoint"
           : String.join("; ", problems);
     }
   }

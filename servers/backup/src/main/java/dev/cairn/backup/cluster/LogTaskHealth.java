@@ -3,9 +3,9 @@ package dev.cairn.backup.cluster;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.net.channel.Deadline;
-import dev.cairn.net.placement.LogTaskState;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.channel.Deadline;
+import dev.cairn.rpc.placement.LogTaskState;
+import dev.cairn.rpc.placement.PdClient;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -99,7 +99,8 @@ public record LogTaskHealth(
     long lag = Timestamps.physicalMillis(now) - Timestamps.physicalMillis(task.getCheckpoint());
     if (problems.isEmpty() && LogTaskState.isLagging(task, lag)) {
       problems.add(
-          "the checkpoint is overdue; an open transaction, a running scan or a Region without a leader holds it");
+          "the checkpoint is overdue; an open transaction, a running scan or a Region without a"
+              + " leader holds it");
     }
     boolean isStalled = state.equals(LogTaskState.RUNNING) && !problems.isEmpty();
     return new LogTaskHealth(

@@ -15,8 +15,8 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.net.placement.PdClient;
-import dev.cairn.net.placement.PdRefusedException;
+import dev.cairn.rpc.placement.PdClient;
+import dev.cairn.rpc.placement.PdRefusedException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -124,7 +124,8 @@ public final class LogTaskStarter {
             default ->
                 throw new CairnException(
                     ErrorCode.REQUEST_FAILED,
-                    "the stores use an unknown API version; use the cairn command of their release");
+                    "the stores use an unknown API version; use the cairn command of their"
+                        + " release");
           };
         }
       }
@@ -168,7 +169,8 @@ public final class LogTaskStarter {
       throw new CairnException(
           e.code(),
           e.getMessage()
-              + "; the task was created, but its stores are not confirmed to write; see `cairn log status`",
+              + "; the task was created, but its stores are not confirmed to write; see `cairn log"
+              + " status`",
           e);
     }
     var failure = "the log backup was not started: " + stores.problem();

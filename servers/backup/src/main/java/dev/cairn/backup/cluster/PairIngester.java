@@ -5,7 +5,7 @@ import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 

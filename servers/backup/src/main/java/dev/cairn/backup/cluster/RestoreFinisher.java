@@ -5,10 +5,10 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import dev.cairn.backup.format.DefinitionsFile.Item;
 import dev.cairn.backup.restore.RestoredDefinitions;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.net.placement.DefinitionsClient;
-import dev.cairn.net.placement.PdClient;
-import dev.cairn.net.placement.PdRetries;
 import dev.cairn.net.revocation.RevokedKeys;
+import dev.cairn.rpc.placement.DefinitionsClient;
+import dev.cairn.rpc.placement.PdClient;
+import dev.cairn.rpc.placement.PdRetries;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -100,7 +100,8 @@ record RestoreFinisher(ClusterConnection cluster, PdRetries retries, Consumer<St
     });
     if (!obstacles.isEmpty()) {
       warn(
-          "until the GC safe point passes the restore, a read or flashback from before it may find no data instead of failing, because of "
+          "until the GC safe point passes the restore, a read or flashback from before it may find"
+              + " no data instead of failing, because of "
               + shortList(obstacles));
     }
   }

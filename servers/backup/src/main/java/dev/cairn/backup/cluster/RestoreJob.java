@@ -12,10 +12,10 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.history.HistoryBreak;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.net.placement.BreakClient;
-import dev.cairn.net.placement.DefinitionsClient;
-import dev.cairn.net.placement.PdClient;
-import dev.cairn.net.placement.PdRetries;
+import dev.cairn.rpc.placement.BreakClient;
+import dev.cairn.rpc.placement.DefinitionsClient;
+import dev.cairn.rpc.placement.PdClient;
+import dev.cairn.rpc.placement.PdRetries;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -309,7 +309,8 @@ public final class RestoreJob {
       check.requireNoOtherChanges(checksum(ranges, liveAt), expected, liveAt);
       if (check.mayMissRawDeletions()) {
         warnings.add(
-            "the earlier run had loaded only some raw keys of a part; if a client has deleted one of them since, it is restored again");
+            "the earlier run had loaded only some raw keys of a part; if a client has deleted one"
+                + " of them since, it is restored again");
       }
     }
 
@@ -430,7 +431,8 @@ public final class RestoreJob {
     return new CairnException(
         ErrorCode.REQUEST_FAILED,
         reason
-            + "; the restore is unfinished: repeat the command to continue, or give it up with 'cairn restore abort'",
+            + "; the restore is unfinished: repeat the command to continue, or give it up with"
+            + " 'cairn restore abort'",
         cause);
   }
 
@@ -484,7 +486,8 @@ public final class RestoreJob {
         options.isWhole()
             ? "restore into a new cluster, or beside the existing data with --into-prefix"
             : options.prefix().isEmpty()
-                ? "restore beside the existing keys with --into-prefix, or change them with 'cairn undo'"
+                ? "restore beside the existing keys with --into-prefix, or change them with 'cairn"
+                      + " undo'"
                 : "choose an --into-prefix that no key starts with";
     ranges.forEach(range -> target.requireEmpty(range, nowSeconds.getAsLong(), advice));
   }

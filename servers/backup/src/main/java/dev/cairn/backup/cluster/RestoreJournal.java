@@ -7,9 +7,9 @@ import dev.cairn.backup.restore.BackupSource;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.routing.PrefixRange;
-import dev.cairn.net.placement.PdCall;
-import dev.cairn.net.placement.PdClient;
-import dev.cairn.net.placement.PdRetries;
+import dev.cairn.rpc.placement.PdCall;
+import dev.cairn.rpc.placement.PdClient;
+import dev.cairn.rpc.placement.PdRetries;
 import io.grpc.MethodDescriptor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -54,7 +54,8 @@ record RestoreJournal(PdClient pd, PdRetries retries) {
     } catch (IOException e) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,
-          "PD has an unreadable record of an unfinished restore; remove it with 'cairn restore abort'",
+          "PD has an unreadable record of an unfinished restore; remove it with 'cairn restore"
+              + " abort'",
           e);
     }
   }

@@ -6,7 +6,7 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.RegionBounds;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -20,7 +20,7 @@ import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.RegionLocation;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.net.txn.RequestSources;
+import dev.cairn.rpc.txn.RequestSources;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;

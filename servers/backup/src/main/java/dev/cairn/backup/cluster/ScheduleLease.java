@@ -7,7 +7,7 @@ import dev.cairn.base.config.DurationText;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.net.channel.Deadline;
+import dev.cairn.rpc.channel.Deadline;
 import java.time.Duration;
 import java.util.function.Function;
 import kvproto.cairnpb.BackupRunGrant;

@@ -10,7 +10,7 @@ import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

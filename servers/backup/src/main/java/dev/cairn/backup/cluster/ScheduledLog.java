@@ -7,7 +7,7 @@ import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.tso.Timestamps;
-import dev.cairn.net.placement.PdRefusedException;
+import dev.cairn.rpc.placement.PdRefusedException;
 import java.time.Duration;
 import kvproto.cairnpb.ChangeLogTaskRequest.Change;
 import kvproto.cairnpb.LogTaskInfo;

@@ -10,7 +10,7 @@ import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -5,7 +5,7 @@ import dev.cairn.backup.schedule.RestoreChoice;
 import dev.cairn.backup.schedule.ScheduleHistories;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageConfig;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;

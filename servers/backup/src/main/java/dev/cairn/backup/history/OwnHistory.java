@@ -2,7 +2,7 @@ package dev.cairn.backup.history;
 
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import java.util.Optional;
 import kvproto.cairnpb.ClaimRequest;
 import kvproto.cairnpb.ClaimResponse;

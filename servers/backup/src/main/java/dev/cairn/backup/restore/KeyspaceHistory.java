@@ -7,7 +7,7 @@ import dev.cairn.backup.format.FullManifest.Keyspace;
 import dev.cairn.backup.format.LogEvents;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
-import dev.cairn.net.placement.DefinitionsClient;
+import dev.cairn.rpc.placement.DefinitionsClient;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.cairn.dashboard.history;
 
 import static dev.cairn.dashboard.history.HistoryTable.SERIES;
 
-import dev.cairn.net.placement.RequestTotals;
+import dev.cairn.rpc.placement.RequestTotals;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;

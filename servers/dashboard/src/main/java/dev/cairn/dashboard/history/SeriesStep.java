@@ -1,6 +1,6 @@
 package dev.cairn.dashboard.history;
 
-import dev.cairn.net.placement.RequestTotals;
+import dev.cairn.rpc.placement.RequestTotals;
 
 /// The requests that all stores answered in one step. The amounts are fractional, because a
 /// heartbeat's requests are divided among the steps that it covers.

@@ -1,6 +1,6 @@
 package dev.cairn.dashboard.history;
 
-import dev.cairn.net.placement.RequestTotals;
+import dev.cairn.rpc.placement.RequestTotals;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

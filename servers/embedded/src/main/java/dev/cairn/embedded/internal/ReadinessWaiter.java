@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.env.Interrupts;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

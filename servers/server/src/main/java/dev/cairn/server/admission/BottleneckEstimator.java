@@ -1,6 +1,6 @@
 package dev.cairn.server.admission;
 
-import dev.cairn.engine.replicated.Stages;
+import dev.cairn.engine.replicated.TimeDetails;
 import java.time.Duration;
 
 /// Names the resource that admitted requests wait for. Thread-safe.
@@ -36,13 +36,13 @@ public final class BottleneckEstimator {
     this.sampledNanos = now - SAMPLE_INTERVAL_NANOS;
   }
 
-  void onWriteServed(Stages stages, long now) {
+  void onWriteServed(TimeDetails stages, long now) {
     if (now - sampledNanos >= SAMPLE_INTERVAL_NANOS) {
       sample(stages, now);
     }
   }
 
-  private synchronized void sample(Stages stages, long now) {
+  private synchronized void sample(TimeDetails stages, long now) {
     double share = stages.applyShare(now);
     if (share > 0) {
       sampledNanos = now;

@@ -2,7 +2,7 @@ package dev.cairn.server.admission;
 
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Periodic;
-import dev.cairn.net.placement.RequestTotals;
+import dev.cairn.rpc.placement.RequestTotals;
 import dev.cairn.server.pd.RequestCounts;
 import java.time.Duration;
 import java.util.Arrays;

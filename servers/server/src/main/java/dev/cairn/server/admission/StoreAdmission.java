@@ -9,7 +9,7 @@ import dev.cairn.base.admission.Work;
 import dev.cairn.base.env.Clock;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.ReplicatedKv;
-import dev.cairn.engine.replicated.Stages;
+import dev.cairn.engine.replicated.TimeDetails;
 import dev.cairn.server.admission.Demand.Kind;
 import dev.cairn.server.admission.Demand.Stage;
 import java.time.Duration;
@@ -114,7 +114,7 @@ public final class StoreAdmission {
   }
 
   /// Starts or refuses a request, now or later.
-  public void admit(Demand demand, Stages stages, Request request) {
+  public void admit(Demand demand, TimeDetails stages, Request request) {
     var context = demand.context();
     if (context.getCairnShedCalls() > 0 && !stages.isDelayedByQuota()) {
       countClientRefusals(demand);
@@ -176,7 +176,7 @@ public final class StoreAdmission {
     }
   }
 
-  private void start(Demand demand, Stages stages, Request request, Permit permit) {
+  private void start(Demand demand, TimeDetails stages, Request request, Permit permit) {
     transactions.add(demand.startTs());
     if (demand.kind() == Kind.LOCK) {
       // It has run or is parked when `start` returns.
@@ -189,7 +189,7 @@ public final class StoreAdmission {
     }
   }
 
-  private void startWrite(Demand demand, Stages stages, Request request, Permit permit) {
+  private void startWrite(Demand demand, TimeDetails stages, Request request, Permit permit) {
     if (demand.stage() != Stage.SETTLING) {
       stages.setTimeout(timeout(demand));
     }
@@ -203,7 +203,7 @@ public final class StoreAdmission {
     });
   }
 
-  private void enqueue(AdmissionQueue queue, Demand demand, Stages stages, Request request) {
+  private void enqueue(AdmissionQueue queue, Demand demand, TimeDetails stages, Request request) {
     long region = demand.context().getRegionId();
     // Requests that are stuck on a hung disk keep their permits.
     var redirect = dependencies.kv.redirect(region);
@@ -237,7 +237,7 @@ public final class StoreAdmission {
   private void onTurn(
       AdmissionQueue queue,
       Demand demand,
-      Stages stages,
+      TimeDetails stages,
       Request request,
       @Nullable Permit permit) {
     if (permit == null) {

@@ -1,6 +1,6 @@
 package dev.cairn.server.config;
 
-import dev.cairn.net.channel.HostPort;
+import dev.cairn.rpc.channel.HostPort;
 import java.util.List;
 
 /// The checks that need the final configuration, because a flag may complete what the file began.

@@ -56,7 +56,7 @@ public final class ErrorMapper {
           message.setRaftEntryTooLarge(
               RaftEntryTooLarge.newBuilder().setRegionId(region).setEntrySize(size));
       // Clients do not retry these errors, and a retry would not help.
-      case RegionError.AnswerTooLarge(var region, var limit) ->
+      case RegionError.ResponseTooLarge(var region, var limit) ->
           message.setRaftEntryTooLarge(
               RaftEntryTooLarge.newBuilder().setRegionId(region).setEntrySize(limit));
       case RegionError.RequestTooLarge(var region, var limit) ->

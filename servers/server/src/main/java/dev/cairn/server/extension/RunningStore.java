@@ -1,7 +1,7 @@
 package dev.cairn.server.extension;
 
-import dev.cairn.net.placement.PdClient;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.placement.PdClient;
+import dev.cairn.rpc.tls.Tls;
 import dev.cairn.server.grpc.GrpcServer;
 import dev.cairn.store.Store;
 

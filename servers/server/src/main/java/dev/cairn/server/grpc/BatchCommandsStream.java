@@ -1,6 +1,6 @@
 package dev.cairn.server.grpc;
 
-import dev.cairn.net.channel.StreamDrain;
+import dev.cairn.rpc.channel.StreamDrain;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;

@@ -1,8 +1,8 @@
 package dev.cairn.server.grpc;
 
-import dev.cairn.net.channel.FlowWindows;
 import dev.cairn.net.limit.LimitedPort;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.channel.FlowWindows;
+import dev.cairn.rpc.tls.Tls;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.netty.channel.Channel;

@@ -4,7 +4,7 @@ import dev.cairn.base.env.Loop;
 import dev.cairn.mvcc.TxnScheduler;
 import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.concurrency.WaiterManager;
-import dev.cairn.net.channel.ChannelPool;
+import dev.cairn.rpc.channel.ChannelPool;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import java.time.Duration;

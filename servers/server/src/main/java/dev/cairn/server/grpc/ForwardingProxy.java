@@ -1,7 +1,7 @@
 package dev.cairn.server.grpc;
 
 import com.google.protobuf.Message;
-import dev.cairn.net.channel.ChannelPool;
+import dev.cairn.rpc.channel.ChannelPool;
 import dev.cairn.server.admission.MemoryQuota;
 import io.grpc.BindableService;
 import io.grpc.CallOptions;

@@ -2,10 +2,10 @@ package dev.cairn.server.grpc;
 
 import com.google.protobuf.Message;
 import dev.cairn.base.env.Clock;
-import dev.cairn.engine.replicated.Stages;
+import dev.cairn.engine.replicated.TimeDetails;
 import dev.cairn.net.access.AccessControl;
-import dev.cairn.net.placement.RequestTotals;
 import dev.cairn.net.status.RequestFailures;
+import dev.cairn.rpc.placement.RequestTotals;
 import dev.cairn.server.handler.Rpc;
 import dev.cairn.server.pd.RequestCounts;
 import dev.cairn.server.trace.CompletedRequest;
@@ -126,8 +126,8 @@ public final class GrpcMetrics {
       DistributionDataPoint seconds,
       FailureReader reader,
       GrpcMetrics metrics) {
-    Stages start() {
-      return new Stages(metrics.clock);
+    TimeDetails start() {
+      return new TimeDetails(metrics.clock);
     }
 
     void countFailure(Status.Code code) {
@@ -149,7 +149,11 @@ public final class GrpcMetrics {
     }
 
     void onResponse(
-        String client, Message request, Context context, Stages stages, List<KeyError> keyErrors) {
+        String client,
+        Message request,
+        Context context,
+        TimeDetails stages,
+        List<KeyError> keyErrors) {
       long now = metrics.clock.monotonicNanos();
       seconds.observe((now - stages.arrived()) / NANOS_PER_SECOND);
       metrics.errors.count(keyErrors);
@@ -168,7 +172,7 @@ public final class GrpcMetrics {
     }
   }
 
-  private void observeStages(Stages request, long now) {
+  private void observeStages(TimeDetails request, long now) {
     for (var stage : request.until(now)) {
       stages.labelValues(stage.name()).observe((stage.to() - stage.from()) / NANOS_PER_SECOND);
     }

@@ -2,9 +2,9 @@ package dev.cairn.server.grpc;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.net.channel.ChannelPool;
-import dev.cairn.net.placement.PdClient;
-import dev.cairn.net.placement.StoreLookup;
+import dev.cairn.rpc.channel.ChannelPool;
+import dev.cairn.rpc.placement.PdClient;
+import dev.cairn.rpc.placement.StoreLookup;
 import io.grpc.StatusRuntimeException;
 import java.util.concurrent.TimeUnit;
 import kvproto.debugpb.DebugGrpc;

@@ -2,7 +2,7 @@ package dev.cairn.server.grpc;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.net.txn.RequestSources;
+import dev.cairn.rpc.txn.RequestSources;
 import java.util.ArrayList;
 import java.util.List;
 import kvproto.kvrpcpb.APIVersion;

@@ -5,7 +5,7 @@ import com.google.protobuf.Message;
 import dev.cairn.base.admission.AdmissionQueue.Result;
 import dev.cairn.base.error.Invariant;
 import dev.cairn.engine.replicated.RegionError;
-import dev.cairn.engine.replicated.Stages;
+import dev.cairn.engine.replicated.TimeDetails;
 import dev.cairn.server.admission.Demand;
 import dev.cairn.server.admission.Demand.Kind;
 import dev.cairn.server.admission.Demand.Stage;
@@ -23,7 +23,7 @@ import kvproto.kvrpcpb.RawCoprocessorRequest;
 import kvproto.kvrpcpb.RawGetRequest;
 import kvproto.kvrpcpb.ScanRequest;
 
-/// Runs a handler when [StoreAdmission] allows it. Call it within [Stages#during].
+/// Runs a handler when [StoreAdmission] allows it. Call it within [TimeDetails#during].
 public final class AdmittedHandler<Q extends Message, R extends Message>
     implements ForwardingHandler<Q, R> {
   private static final int URGENT_BYTES_MAX = 4 << 10;
@@ -91,7 +91,7 @@ public final class AdmittedHandler<Q extends Message, R extends Message>
   }
 
   private void admit(Q request, ResponseCallback<R> callback) {
-    var stages = Invariant.present(Stages.current(), "stages of a request");
+    var stages = Invariant.present(TimeDetails.current(), "stages of a request");
     var weight = rpc.cost().weight().apply(request);
     var kind = kind(request, weight);
     var group =
@@ -153,10 +153,10 @@ public final class AdmittedHandler<Q extends Message, R extends Message>
 
   private final class PendingRequest implements StoreAdmission.Request {
     private final Q request;
-    private final Stages stages;
+    private final TimeDetails stages;
     private final ResponseCallback<R> callback;
 
-    PendingRequest(Q request, Stages stages, ResponseCallback<R> callback) {
+    PendingRequest(Q request, TimeDetails stages, ResponseCallback<R> callback) {
       this.request = request;
       this.stages = stages;
       this.callback = callback;

@@ -1,7 +1,7 @@
 package dev.cairn.server.handler;
 
 import com.google.protobuf.Message;
-import dev.cairn.net.txn.RequestSources;
+import dev.cairn.rpc.txn.RequestSources;
 import java.util.function.Function;
 import kvproto.kvrpcpb.Context;
 

@@ -5,7 +5,7 @@ import com.google.protobuf.Message;
 import dev.cairn.base.error.Invariant;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.ReplicatedKv;
-import dev.cairn.engine.replicated.Stages;
+import dev.cairn.engine.replicated.TimeDetails;
 import dev.cairn.server.admission.MemoryAdmission;
 import dev.cairn.server.admission.MemoryPermit;
 import dev.cairn.server.admission.RequestSize;
@@ -20,7 +20,7 @@ import kvproto.errorpb.Error;
 import org.jspecify.annotations.Nullable;
 
 /// Gives every request of an RPC its [MemoryPermit], from its admission to its response. Call it
-/// within [Stages#during].
+/// within [TimeDetails#during].
 ///
 /// A run that lacked memory has had no effect, and responds with ServerIsBusy. The request then
 /// waits for its turn and runs again. It waits outside of admission, where it would take the place
@@ -88,8 +88,8 @@ public final class MeteredHandler<Q extends Message, R extends Message>
     }
   }
 
-  private static Stages currentStages() {
-    return Invariant.present(Stages.current(), "stages of a request");
+  private static TimeDetails currentStages() {
+    return Invariant.present(TimeDetails.current(), "stages of a request");
   }
 
   private RequestSize sizeOf(Q request) {
@@ -136,12 +136,12 @@ public final class MeteredHandler<Q extends Message, R extends Message>
   /// One request, over all of its runs.
   private final class Call implements ResponseCallback<R> {
     private final Q request;
-    private final Stages stages;
+    private final TimeDetails stages;
     private final MemoryPermit permit;
     private final ResponseCallback<R> callback;
     private final Executor thread = dependencies.callingThread.get();
 
-    Call(Q request, Stages stages, MemoryPermit permit, ResponseCallback<R> callback) {
+    Call(Q request, TimeDetails stages, MemoryPermit permit, ResponseCallback<R> callback) {
       this.request = request;
       this.stages = stages;
       this.permit = permit;

@@ -2,8 +2,8 @@ package dev.cairn.server.pd;
 
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Periodic;
-import dev.cairn.net.placement.ClusterTimeClient;
-import dev.cairn.net.placement.LogTaskClient;
+import dev.cairn.rpc.placement.ClusterTimeClient;
+import dev.cairn.rpc.placement.LogTaskClient;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;

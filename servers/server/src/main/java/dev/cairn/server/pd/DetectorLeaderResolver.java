@@ -3,7 +3,7 @@ package dev.cairn.server.pd;
 import com.google.protobuf.ByteString;
 import dev.cairn.multiraft.transport.AddressBook;
 import dev.cairn.multiraft.transport.AddressBook.StoreAddress;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import java.util.Optional;
 import java.util.function.Consumer;
 

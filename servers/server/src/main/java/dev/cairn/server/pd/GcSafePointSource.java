@@ -1,7 +1,7 @@
 package dev.cairn.server.pd;
 
 import dev.cairn.engine.replicated.GcSafePoints;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import dev.cairn.store.Store;
 import java.util.HashMap;
 import java.util.List;

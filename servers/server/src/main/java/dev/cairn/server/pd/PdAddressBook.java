@@ -2,8 +2,8 @@ package dev.cairn.server.pd;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.multiraft.transport.AddressBook;
-import dev.cairn.net.placement.PdClient;
-import dev.cairn.net.placement.StoreLookup;
+import dev.cairn.rpc.placement.PdClient;
+import dev.cairn.rpc.placement.StoreLookup;
 import java.time.Duration;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;

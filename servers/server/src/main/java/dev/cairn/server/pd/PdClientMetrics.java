@@ -2,7 +2,7 @@ package dev.cairn.server.pd;
 
 import static java.util.Map.entry;
 
-import dev.cairn.net.placement.PdCallListener;
+import dev.cairn.rpc.placement.PdCallListener;
 import dev.cairn.store.pd.RegionScheduleCommand;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Histogram;

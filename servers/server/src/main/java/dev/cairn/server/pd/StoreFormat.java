@@ -6,7 +6,7 @@ import dev.cairn.base.format.ClusterFormat;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.base.format.MarkedDirectory;
 import dev.cairn.base.format.MemberFormat;
-import dev.cairn.net.placement.BackgroundMarker;
+import dev.cairn.rpc.placement.BackgroundMarker;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -9,12 +9,12 @@ import dev.cairn.base.format.FormatLevel;
 import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Region;
-import dev.cairn.net.placement.BucketReports;
-import dev.cairn.net.placement.FormatFields;
-import dev.cairn.net.placement.PdClient;
-import dev.cairn.net.placement.PdRefusedException;
-import dev.cairn.net.placement.RegionHeartbeats;
-import dev.cairn.net.placement.RequestTotals;
+import dev.cairn.rpc.placement.BucketReports;
+import dev.cairn.rpc.placement.FormatFields;
+import dev.cairn.rpc.placement.PdClient;
+import dev.cairn.rpc.placement.PdRefusedException;
+import dev.cairn.rpc.placement.RegionHeartbeats;
+import dev.cairn.rpc.placement.RequestTotals;
 import dev.cairn.store.command.ChangePeers;
 import dev.cairn.store.pd.PdGateway;
 import dev.cairn.store.pd.PeerReport;
@@ -311,7 +311,7 @@ public final class StorePdClient implements PdGateway {
         pd.regionHeartbeats(
             new RegionHeartbeats.Listener() {
               @Override
-              public void order(RegionHeartbeatResponse command) {
+              public void onOperatorStep(RegionHeartbeatResponse command) {
                 var decoded = decode(command);
                 if (decoded != null) {
                   metrics.onCommand(decoded);

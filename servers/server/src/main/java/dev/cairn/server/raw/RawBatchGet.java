@@ -5,7 +5,7 @@ import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.engine.replicated.RequestMemory;
 import dev.cairn.mvcc.read.TxnValues;
-import dev.cairn.net.channel.WireBytes;
+import dev.cairn.rpc.channel.WireBytes;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ReadExecutor;

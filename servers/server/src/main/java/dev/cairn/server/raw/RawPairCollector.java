@@ -4,7 +4,7 @@ import dev.cairn.engine.Cursor;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RequestMemory;
 import dev.cairn.mvcc.read.RawPairScan;
-import dev.cairn.net.channel.WireBytes;
+import dev.cairn.rpc.channel.WireBytes;
 import dev.cairn.server.handler.ResponseItems;
 import java.util.List;
 import kvproto.kvrpcpb.KvPair;

@@ -6,7 +6,7 @@ import dev.cairn.base.bytes.Printable;
 import dev.cairn.base.env.Clock;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.net.channel.WireBytes;
+import dev.cairn.rpc.channel.WireBytes;
 import dev.cairn.server.handler.ApiVersions;
 import dev.cairn.server.handler.ContextEnums;
 import dev.cairn.server.handler.KeyPrefix;

@@ -1,8 +1,8 @@
 package dev.cairn.server.ready;
 
-import dev.cairn.net.ready.Finding;
-import dev.cairn.net.ready.Grade;
+import dev.cairn.net.ready.CheckResult;
 import dev.cairn.net.ready.NamedCheck;
+import dev.cairn.net.ready.ReadinessLevel;
 import dev.cairn.net.ready.ReadyCheck;
 import dev.cairn.net.ready.Subsystem;
 import dev.cairn.store.Store;
@@ -29,33 +29,36 @@ final class HealthChecks {
         new NamedCheck(
             "disk-responsive",
             Subsystem.STORAGE,
-            Grade.BASIC,
+            ReadinessLevel.BASIC,
             whenStarted(store, running -> disks(running.health(), DiskState::hung))),
         new NamedCheck(
             "disk-latency",
             Subsystem.STORAGE,
-            Grade.FULL,
+            ReadinessLevel.FULL,
             whenStarted(
                 store,
                 running -> disks(running.health(), disk -> disk.score() >= DiskState.SLOW_SCORE))),
         new NamedCheck(
             "data-files",
             Subsystem.STORAGE,
-            Grade.FULL,
+            ReadinessLevel.FULL,
             whenStarted(store, HealthChecks::dataFiles)),
         new NamedCheck(
-            "semi-sync", Subsystem.RAFT, Grade.FULL, whenStarted(store, HealthChecks::semiSync)));
+            "semi-sync",
+            Subsystem.RAFT,
+            ReadinessLevel.FULL,
+            whenStarted(store, HealthChecks::semiSync)));
   }
 
-  private static Supplier<Finding> whenStarted(
-      Supplier<@Nullable Store> started, Function<Store, Finding> check) {
+  private static Supplier<CheckResult> whenStarted(
+      Supplier<@Nullable Store> started, Function<Store, CheckResult> check) {
     return () -> {
       var store = started.get();
-      return store == null ? Finding.READY : check.apply(store);
+      return store == null ? CheckResult.READY : check.apply(store);
     };
   }
 
-  private static Finding disks(StoreHealth health, Predicate<DiskState> fails) {
+  private static CheckResult disks(StoreHealth health, Predicate<DiskState> fails) {
     var log = health.logDisk();
     var data = health.dataDisk();
     var problems = new ArrayList<String>();
@@ -65,7 +68,7 @@ final class HealthChecks {
     if (fails.test(data)) {
       problems.add("the data disk " + describe(data));
     }
-    return Finding.unless(
+    return CheckResult.unless(
         String.join("; ", problems),
         Map.of("log_slow_score", log.score(), "data_slow_score", data.score()));
   }
@@ -76,11 +79,11 @@ final class HealthChecks {
         : "is slow: score %d, latency %d ms".formatted(disk.score(), disk.latencyMillis());
   }
 
-  private static Finding dataFiles(Store store) {
+  private static CheckResult dataFiles(Store store) {
     int files = store.corruption().fileCount();
     var regions = store.corruption().ids();
     var shown = regions.subList(0, Math.min(REGIONS_SHOWN_MAX, regions.size()));
-    return Finding.unless(
+    return CheckResult.unless(
         files == 0
             ? ""
             : "%d data files are corrupt; %d Regions still use them, such as %s"
@@ -88,10 +91,10 @@ final class HealthChecks {
         Map.of("corrupt_files", files, "damaged_regions", regions.size()));
   }
 
-  private static Finding semiSync(Store store) {
+  private static CheckResult semiSync(Store store) {
     var regions = store.semiSync().fallbackRegions();
     var shown = regions.subList(0, Math.min(REGIONS_SHOWN_MAX, regions.size()));
-    return Finding.unless(
+    return CheckResult.unless(
         regions.isEmpty()
             ? ""
             : "%d Regions commit with a plain majority because no second zone acknowledges in time, such as %s"

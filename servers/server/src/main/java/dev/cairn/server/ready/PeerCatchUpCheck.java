@@ -1,7 +1,7 @@
 package dev.cairn.server.ready;
 
 import dev.cairn.base.env.Clock;
-import dev.cairn.net.ready.Finding;
+import dev.cairn.net.ready.CheckResult;
 import dev.cairn.store.health.CatchUpMonitor;
 import dev.cairn.store.pd.StoreReadinessState;
 import java.util.Map;
@@ -20,14 +20,14 @@ final class PeerCatchUpCheck {
     this.startedNanos = clock.monotonicNanos();
   }
 
-  Finding check(StoreReadinessState store) {
+  CheckResult check(StoreReadinessState store) {
     int regions = store.regions();
     int lagging = store.lagging();
     boolean timedOut = clock.monotonicNanos() - startedNanos > CatchUpMonitor.TIMEOUT.toNanos();
     boolean passOnTimeout = timedOut && !timeoutReported;
     timeoutReported = timedOut;
     boolean isReady = passOnTimeout || store.isCaughtUp();
-    return Finding.unless(
+    return CheckResult.unless(
         isReady ? "" : "%d of %d Regions have caught up".formatted(regions - lagging, regions),
         Map.of("regions", regions, "caught_up", regions - lagging));
   }

@@ -1,8 +1,8 @@
 package dev.cairn.server.ready;
 
-import static dev.cairn.net.ready.Grade.ADVISORY;
-import static dev.cairn.net.ready.Grade.BASIC;
-import static dev.cairn.net.ready.Grade.FULL;
+import static dev.cairn.net.ready.ReadinessLevel.ADVISORY;
+import static dev.cairn.net.ready.ReadinessLevel.BASIC;
+import static dev.cairn.net.ready.ReadinessLevel.FULL;
 import static dev.cairn.net.ready.Subsystem.RAFT;
 import static dev.cairn.net.ready.Subsystem.RESOURCES;
 import static dev.cairn.net.ready.Subsystem.SCHEDULING;
@@ -13,14 +13,14 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.WatchedLoops;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.net.access.OwnCertificate;
-import dev.cairn.net.placement.PdClient;
 import dev.cairn.net.ready.CertificateChecks;
-import dev.cairn.net.ready.Finding;
+import dev.cairn.net.ready.CheckResult;
 import dev.cairn.net.ready.MachineChecks;
 import dev.cairn.net.ready.NamedCheck;
 import dev.cairn.net.ready.ReadyCheck;
 import dev.cairn.net.ready.ThreadsCheck;
 import dev.cairn.net.warmup.WarmUp;
+import dev.cairn.rpc.placement.PdClient;
 import dev.cairn.server.pd.PdHeartbeatStatus;
 import dev.cairn.server.pd.StoreFormat;
 import dev.cairn.store.Store;
@@ -104,28 +104,28 @@ public final class StoreChecks {
         new NamedCheck("versions", VERSIONS, FULL, this::versions).every(SLOW_CHECK_INTERVAL));
   }
 
-  private Supplier<Finding> whenStarted(Function<Store, Finding> check) {
+  private Supplier<CheckResult> whenStarted(Function<Store, CheckResult> check) {
     return () -> {
       var store = dependencies.store.get();
-      return store == null ? Finding.notReady("the store is starting") : check.apply(store);
+      return store == null ? CheckResult.notReady("the store is starting") : check.apply(store);
     };
   }
 
-  private Finding engine() {
+  private CheckResult engine() {
     var stopReason = dependencies.stopReason.get();
     if (!stopReason.isEmpty()) {
-      return Finding.notReady(stopReason);
+      return CheckResult.notReady(stopReason);
     }
     if (dependencies.store.get() == null) {
-      return Finding.notReady("the store is starting");
+      return CheckResult.notReady("the store is starting");
     }
     dependencies.engine.get().run();
-    return Finding.READY;
+    return CheckResult.READY;
   }
 
-  private Finding raftLog() {
+  private CheckResult raftLog() {
     var store = dependencies.store.get();
-    return Finding.unless(
+    return CheckResult.unless(
         store == null || store.awaitLog(DISK_TIMEOUT)
             ? ""
             : "the Raft log disk has not responded for %d s; writes are blocked"
@@ -133,40 +133,40 @@ public final class StoreChecks {
         Map.of());
   }
 
-  private Finding caughtUp(Store store) {
+  private CheckResult caughtUp(Store store) {
     return catchUpCheck.check(store.condition());
   }
 
-  private static Finding compaction(Store store) {
-    return Finding.unless(store.throttleReason(), Map.of());
+  private static CheckResult compaction(Store store) {
+    return CheckResult.unless(store.throttleReason(), Map.of());
   }
 
-  private static Finding leaders(Store store) {
+  private static CheckResult leaders(Store store) {
     var state = store.condition();
     return regions("have no known leader", state.leaderless(), state.regions());
   }
 
-  private static Finding apply(Store store) {
+  private static CheckResult apply(Store store) {
     var state = store.condition();
     return regions("lag in applying committed entries", state.applyLagging(), state.regions());
   }
 
-  private static Finding regions(String problem, List<Long> affected, int total) {
+  private static CheckResult regions(String problem, List<Long> affected, int total) {
     var shown =
         affected.stream()
             .limit(REGIONS_SHOWN_MAX)
             .map(String::valueOf)
             .collect(Collectors.joining(", "));
-    return Finding.unless(
+    return CheckResult.unless(
         affected.isEmpty()
             ? ""
             : "%d of %d Regions %s, such as %s".formatted(affected.size(), total, problem, shown),
         Map.of("regions", total, "late", affected.size()));
   }
 
-  private static Finding disk(Store store) {
+  private static CheckResult disk(Store store) {
     var usage = store.diskUsage();
-    return Finding.unless(
+    return CheckResult.unless(
         switch (usage) {
           case NORMAL -> "";
           case ALMOST_FULL -> "the disk is almost full: writes that add data are rejected";
@@ -175,29 +175,29 @@ public final class StoreChecks {
         Map.of("usage", usage.name()));
   }
 
-  private Finding pd() {
+  private CheckResult pd() {
     var age = dependencies.heartbeatStatus.age();
     if (age.isEmpty()) {
       var failure = dependencies.pd.lastFailure();
-      return Finding.notReady(
+      return CheckResult.notReady(
           "PD has not accepted a heartbeat from this store yet"
               + failure.map(reason -> "; waiting for PD: " + reason).orElse(""));
     }
     long seconds = age.get().toSeconds();
-    return Finding.unless(
+    return CheckResult.unless(
         age.get().compareTo(PD_SILENCE_MAX) < 0
             ? ""
             : "PD has accepted no heartbeat for " + seconds + " s",
         Map.of("last_heartbeat_seconds", seconds));
   }
 
-  private Finding clock() {
+  private CheckResult clock() {
     long before = dependencies.clock.wallMillis();
     long pdMillis = Timestamps.physicalMillis(PdClient.await(dependencies.pd.timestamp()));
     long after = dependencies.clock.wallMillis();
     // TSO may be ahead of PD's clock by up to the window that PD has reserved.
     long skew = Math.max(0, Math.max(before - pdMillis, pdMillis - after));
-    return Finding.unless(
+    return CheckResult.unless(
         skew <= CLOCK_SKEW_MILLIS_MAX
             ? ""
             : "the clock differs from PD's by %d ms; synchronise both, and see PD's own clock check"
@@ -206,7 +206,7 @@ public final class StoreChecks {
   }
 
   /// Compares versions across the cluster, because clients choose features by version.
-  private Finding versions() {
+  private CheckResult versions() {
     var versions = new TreeMap<String, Object>();
     for (var member : PdClient.await(dependencies.pd.members()).getMembersList()) {
       versions.put("pd " + member.getName(), member.getBinaryVersion());
@@ -224,7 +224,7 @@ public final class StoreChecks {
     versions.put("format_level_supported", report.supported().number());
     versions.put("format_level_marked", report.marked().number());
     versions.put("format_level_active", dependencies.format.active().number());
-    return Finding.unless(
+    return CheckResult.unless(
         incompatible.isEmpty()
             ? ""
             : "this store is " + dependencies.version + ", but " + incompatible,

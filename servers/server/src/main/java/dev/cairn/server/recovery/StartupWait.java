@@ -3,7 +3,7 @@ package dev.cairn.server.recovery;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 

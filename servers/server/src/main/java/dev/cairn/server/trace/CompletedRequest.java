@@ -1,7 +1,7 @@
 package dev.cairn.server.trace;
 
 import com.google.protobuf.Message;
-import dev.cairn.engine.replicated.Stages;
+import dev.cairn.engine.replicated.TimeDetails;
 import java.time.Duration;
 import kvproto.kvrpcpb.Context;
 
@@ -15,7 +15,7 @@ public record CompletedRequest(
     String client,
     Message request,
     Context context,
-    Stages stages,
+    TimeDetails stages,
     long completedNanos) {
   /// Is notified of every request, on the thread that responds. Must not block.
   @FunctionalInterface

@@ -2,8 +2,8 @@ package dev.cairn.server.txn;
 
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.RegionError;
-import dev.cairn.net.txn.RequestSources;
-import dev.cairn.net.txn.TxnStatus;
+import dev.cairn.rpc.txn.RequestSources;
+import dev.cairn.rpc.txn.TxnStatus;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.ForwardingHandler;
 import dev.cairn.server.handler.RequestHandler;

@@ -3,7 +3,7 @@ package dev.cairn.server.txn;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.RegionError;
-import dev.cairn.engine.replicated.Stages;
+import dev.cairn.engine.replicated.TimeDetails;
 import dev.cairn.mvcc.command.KeyErrors;
 import dev.cairn.mvcc.concurrency.BoundedTso;
 import dev.cairn.mvcc.concurrency.MaxTsLimit;
@@ -50,7 +50,7 @@ public record MaxTsGuard(
     if (limit.allows(request.timestamp())) {
       work.run();
     } else if (quota.tryAcquireWrite(request.bytes())) {
-      var stages = Stages.current();
+      var stages = TimeDetails.current();
       askPd(request, stages == null ? work : () -> stages.during(work));
     } else {
       request.refuse(quota.busyError());

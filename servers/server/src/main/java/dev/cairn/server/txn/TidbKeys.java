@@ -3,7 +3,7 @@ package dev.cairn.server.txn;
 import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.base.bytes.Printable;
 import dev.cairn.base.error.ReleasedMessages;
-import dev.cairn.net.txn.RequestSources;
+import dev.cairn.rpc.txn.RequestSources;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RequestOrigin;
 

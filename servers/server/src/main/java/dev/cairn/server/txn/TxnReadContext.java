@@ -66,7 +66,7 @@ public record TxnReadContext(
       return switch (error) {
         case RegionError.ReadHeld(_, var reason) ->
             keyErrorResponse(ReplicaReadLockChecker.toKeyError(reason));
-        case RegionError.AnswerTooLarge(_, long limit) ->
+        case RegionError.ResponseTooLarge(_, long limit) ->
             keyErrorResponse(KeyErrors.responseTooLarge(limit));
         case RegionError.RequestTooLarge _ -> keyErrorResponse(KeyErrors.abort(error.message()));
         default -> regionErrorResponse(ErrorMapper.regionError(error));
@@ -98,7 +98,7 @@ public record TxnReadContext(
   public static RegionContext regionContext(
       Context context, long timestamp, List<KeyRange> ranges) {
     if (context.getStaleRead()) {
-      return RegionRequests.regionContext(context, new ReadFrom.Past(timestamp)).at(timestamp);
+      return RegionRequests.regionContext(context, new ReadFrom.Stale(timestamp)).at(timestamp);
     }
     if (!context.getReplicaRead()) {
       return RegionRequests.leaderContext(context).at(timestamp);
@@ -120,7 +120,7 @@ public record TxnReadContext(
   }
 
   /// The read options of a request. A stale read ignores locks, because data below the safe ts can
-  /// no longer change; see [ReadFrom.Past].
+  /// no longer change; see [ReadFrom.Stale].
   public static MvccReadOptions readOptions(Context context, long timestamp) {
     return readOptions(context, timestamp, false);
   }

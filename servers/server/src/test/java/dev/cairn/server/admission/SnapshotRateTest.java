@@ -2,7 +2,7 @@ package dev.cairn.server.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.net.placement.RequestTotals;
+import dev.cairn.rpc.placement.RequestTotals;
 import dev.cairn.server.pd.RequestCounts;
 import java.util.ArrayList;
 import java.util.Collections;

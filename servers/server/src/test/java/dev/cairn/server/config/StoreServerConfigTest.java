@@ -11,7 +11,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.rocks.FamilyTuning;
 import dev.cairn.multiraft.transport.grpc.LinkConfig;
-import dev.cairn.net.channel.HostPort;
+import dev.cairn.rpc.channel.HostPort;
 import dev.cairn.store.health.DiskThresholds;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -4,7 +4,7 @@ import static dev.cairn.server.grpc.GrpcTestServer.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.tso.Timestamps;
-import dev.cairn.net.txn.RequestSources;
+import dev.cairn.rpc.txn.RequestSources;
 import java.util.function.Consumer;
 import kvproto.kvrpcpb.Action;
 import kvproto.kvrpcpb.BatchRollbackRequest;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RegionError;
-import dev.cairn.net.channel.StreamDrain;
+import dev.cairn.rpc.channel.StreamDrain;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;

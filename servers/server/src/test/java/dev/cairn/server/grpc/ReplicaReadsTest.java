@@ -92,7 +92,7 @@ final class ReplicaReadsTest {
     client.prewrite(20, "w", "k");
     assertThat(client.get("k", 30).getError().hasLocked()).isTrue();
     assertThat(stale.get("k", 30).getValue()).isEqualTo(bytes("v"));
-    assertThat(store.kv.lastContext().from()).isEqualTo(new ReadFrom.Past(30));
+    assertThat(store.kv.lastContext().from()).isEqualTo(new ReadFrom.Stale(30));
     assertThat(stale.texts(stale.scan("c", 30))).containsExactly("k=v");
     assertThat(batchGet(STALE, 30, "k").getPairsList())
         .map(TxnRequestSender::text)

@@ -157,7 +157,7 @@ final class ScriptedKv implements ReplicatedKv {
     if (rejection != null) {
       return rejection;
     }
-    if (context.from() instanceof ReadFrom.Past(var moment) && moment > past) {
+    if (context.from() instanceof ReadFrom.Stale(var moment) && moment > past) {
       return new RegionError.DataNotReady(REGION.id(), LEADER.id(), past);
     }
     if (context.store() != STORE) {

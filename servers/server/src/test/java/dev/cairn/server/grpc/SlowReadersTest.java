@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.engine.replicated.RegionError;
-import dev.cairn.net.channel.FlowWindows;
+import dev.cairn.rpc.channel.FlowWindows;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCallStreamObserver;

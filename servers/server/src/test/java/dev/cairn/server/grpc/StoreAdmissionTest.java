@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.base.admission.AdmissionQueue.Result;
 import dev.cairn.base.testing.ManualLoop;
 import dev.cairn.engine.replicated.RegionError;
-import dev.cairn.engine.replicated.Stages;
+import dev.cairn.engine.replicated.TimeDetails;
 import dev.cairn.server.admission.Bottleneck;
 import dev.cairn.server.admission.Demand;
 import dev.cairn.server.admission.Demand.Kind;
@@ -46,7 +46,7 @@ final class StoreAdmissionTest {
   private long linkBusyUntil;
 
   private final class Call implements StoreAdmission.Request {
-    final Stages stages = new Stages(loop.clock());
+    final TimeDetails stages = new TimeDetails(loop.clock());
     final int bytes;
     boolean isServed;
     boolean isCancelled;

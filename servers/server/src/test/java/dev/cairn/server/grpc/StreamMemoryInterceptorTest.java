@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.net.limit.ConnectionLimit;
 import dev.cairn.net.limit.LimitedPort;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.tls.Tls;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;

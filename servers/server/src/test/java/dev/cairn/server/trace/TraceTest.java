@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.engine.replicated.EntryTimes;
-import dev.cairn.engine.replicated.Stages;
+import dev.cairn.engine.replicated.TimeDetails;
 import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.sdk.common.CompletableResultCode;
 import io.opentelemetry.sdk.trace.data.SpanData;
@@ -53,7 +53,7 @@ final class TraceTest {
 
   /// A write that took 1 ms to be proposed, 5 ms to be committed and 2 ms to be applied.
   private CompletedRequest write(Context context) {
-    var stages = new Stages(env.clock());
+    var stages = new TimeDetails(env.clock());
     var entry = new EntryTimes();
     stages.writtenIn(entry);
     entry.proposed(stages.arrived() + MILLI);
@@ -113,7 +113,7 @@ final class TraceTest {
 
   @Test
   void aLockWaitDoesNotMakeARequestSlow() {
-    var stages = new Stages(env.clock());
+    var stages = new TimeDetails(env.clock());
     while (stages.blocked().isZero()) {
       stages.unblocked();
     }
@@ -129,7 +129,7 @@ final class TraceTest {
     assertThat(new SlowLog(() -> Duration.ofMillis(1)).isSlow(request)).isTrue();
     assertThat(new SlowLog(() -> Duration.ofNanos(MILLI + 1)).isSlow(request)).isFalse();
     assertThat(stages.until(answered))
-        .extracting(Stages.Stage::name)
+        .extracting(TimeDetails.Stage::name)
         .containsExactly("lock", "serve");
   }
 
@@ -141,10 +141,10 @@ final class TraceTest {
 
   @Test
   void aReadHasOneStageAfterItsQueue() {
-    var stages = new Stages(env.clock());
+    var stages = new TimeDetails(env.clock());
     stages.begun();
     assertThat(stages.until(env.clock().monotonicNanos()))
-        .extracting(Stages.Stage::name)
+        .extracting(TimeDetails.Stage::name)
         .containsExactly("queue", "serve");
   }
 }

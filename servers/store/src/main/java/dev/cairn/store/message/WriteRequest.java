@@ -1,6 +1,6 @@
 package dev.cairn.store.message;
 
-import dev.cairn.engine.replicated.Stages;
+import dev.cairn.engine.replicated.TimeDetails;
 import dev.cairn.engine.replicated.WriteListener;
 import org.jspecify.annotations.Nullable;
 
@@ -13,4 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// @param callback receives the outcome
 @SuppressWarnings("ArrayRecordComponent") // copied once, into a log entry
 public record WriteRequest(
-    long version, long readTerm, byte[] encoded, @Nullable Stages stages, WriteListener callback) {}
+    long version,
+    long readTerm,
+    byte[] encoded,
+    @Nullable TimeDetails stages,
+    WriteListener callback) {}

@@ -34,7 +34,7 @@ public final class LocalReader {
         switch (context.from()) {
           case ReadFrom.Leader _ -> readLatest(delegate, null, revalidating);
           case ReadFrom.AnyReplica(var intent) -> readLatest(delegate, intent, revalidating);
-          case ReadFrom.Past(var timestamp) -> readStale(delegate, timestamp, revalidating);
+          case ReadFrom.Stale(var timestamp) -> readStale(delegate, timestamp, revalidating);
         };
     if (error != null) {
       callback.accept(new ReadOutcome.Refused(error));

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /// says what will be read, and the [ReadGuard] checks it before Raft sees it. Raft confirms
 /// leadership afterwards, so a deposed leader's check does not count.
 ///
-/// **Stale read** ([dev.cairn.engine.replicated.ReadFrom.Past]). A scan of this store's locks
+/// **Stale read** ([dev.cairn.engine.replicated.ReadFrom.Stale]). A scan of this store's locks
 /// yields each Region's resolved ts, which is sent to the other replicas with the index that they
 /// must have applied. It is valid forever if this peer
 ///

@@ -2,7 +2,7 @@ package dev.cairn.store.region;
 
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import dev.cairn.raft.quorum.PeerSet;
 
 /// Converts a Region's peers to a Raft configuration.
@@ -10,7 +10,7 @@ public final class RaftConfigurationMapper {
   private RaftConfigurationMapper() {}
 
   /// The configuration that the peer roles describe. A joint configuration is left automatically.
-  public static Configuration of(Region region) {
+  public static ConfState of(Region region) {
     var incoming = PeerSet.EMPTY;
     var outgoing = PeerSet.EMPTY;
     var learners = PeerSet.EMPTY;
@@ -34,7 +34,6 @@ public final class RaftConfigurationMapper {
         }
       }
     }
-    return new Configuration(
-        incoming, joint ? outgoing : PeerSet.EMPTY, learners, learnersNext, joint);
+    return new ConfState(incoming, joint ? outgoing : PeerSet.EMPTY, learners, learnersNext, joint);
   }
 }

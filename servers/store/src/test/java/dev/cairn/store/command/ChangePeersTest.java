@@ -11,7 +11,7 @@ import dev.cairn.engine.replicated.Peer.Role;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.raft.membership.ChangeCalculator;
 import dev.cairn.raft.membership.ChangeOutcome;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import dev.cairn.store.command.ChangePeers.Kind;
 import dev.cairn.store.command.ChangePeers.PeerChange;
 import dev.cairn.store.region.RaftConfigurationMapper;
@@ -209,7 +209,7 @@ final class ChangePeersTest {
     assertThat(took).isGreaterThan(500);
   }
 
-  private static Region checked(Region region, ChangePeers change, Configuration expected) {
+  private static Region checked(Region region, ChangePeers change, ConfState expected) {
     var after = change.apply(region);
     assertThat(RaftConfigurationMapper.of(after)).as(change + " of " + region).isEqualTo(expected);
     assertThat(after.epoch().confVer())

@@ -1,9 +1,9 @@
 package dev.cairn.benchmarks.br;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.net.placement.PdCall;
-import dev.cairn.net.placement.PdClient;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.placement.PdCall;
+import dev.cairn.rpc.placement.PdClient;
+import dev.cairn.rpc.tls.Tls;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

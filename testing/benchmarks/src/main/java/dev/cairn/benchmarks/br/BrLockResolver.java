@@ -2,9 +2,9 @@ package dev.cairn.benchmarks.br;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import dev.cairn.net.placement.PdClient;
-import dev.cairn.net.txn.TxnStatus;
-import dev.cairn.net.txn.TxnStatusResolver;
+import dev.cairn.rpc.placement.PdClient;
+import dev.cairn.rpc.txn.TxnStatus;
+import dev.cairn.rpc.txn.TxnStatusResolver;
 import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.function.Function;

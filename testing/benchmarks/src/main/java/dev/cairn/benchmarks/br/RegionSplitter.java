@@ -1,8 +1,8 @@
 package dev.cairn.benchmarks.br;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.net.placement.PdCall;
-import dev.cairn.net.placement.PdRefusedException;
+import dev.cairn.rpc.placement.PdCall;
+import dev.cairn.rpc.placement.PdRefusedException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

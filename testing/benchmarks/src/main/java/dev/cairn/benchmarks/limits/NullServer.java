@@ -1,6 +1,6 @@
 package dev.cairn.benchmarks.limits;
 
-import dev.cairn.net.channel.EventLoops;
+import dev.cairn.rpc.channel.EventLoops;
 import io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
 import java.net.InetAddress;

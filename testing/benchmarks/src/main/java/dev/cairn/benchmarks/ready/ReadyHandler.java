@@ -1,9 +1,9 @@
 package dev.cairn.benchmarks.ready;
 
 import dev.cairn.base.env.SystemEnv;
-import dev.cairn.net.ready.Grade;
 import dev.cairn.net.ready.MachineChecks;
 import dev.cairn.net.ready.Readiness;
+import dev.cairn.net.ready.ReadinessLevel;
 import dev.cairn.net.ready.ReadyRoutes;
 import dev.cairn.net.status.StatusReply;
 import dev.cairn.net.status.StatusRoute;
@@ -31,7 +31,7 @@ public class ReadyHandler {
     readiness =
         Readiness.open(
             SystemEnv.create(), "ready", MachineChecks.all(), Throwable::printStackTrace);
-    while (!readiness.isReady(Grade.FULL)) {
+    while (!readiness.isReady(ReadinessLevel.FULL)) {
       Thread.sleep(10);
     }
     route = ReadyRoutes.of(readiness).getFirst();

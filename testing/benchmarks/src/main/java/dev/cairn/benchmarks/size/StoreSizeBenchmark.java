@@ -12,9 +12,9 @@ import dev.cairn.benchmarks.harness.Usage;
 import dev.cairn.benchmarks.harness.Workspace;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.net.placement.PdCall;
-import dev.cairn.net.placement.PdClient;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.placement.PdCall;
+import dev.cairn.rpc.placement.PdClient;
+import dev.cairn.rpc.tls.Tls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -40,7 +40,8 @@ public final class StoreSizeBenchmark extends Benchmark {
   private static final String PD_FLAGS =
       "--set replication.max-replicas=1 --set schedule.merge-schedule-limit=0";
   private static final String STORE_FLAGS =
-      "--set memory-usage-limit=4GiB --set coprocessor.region-split-size=2560KiB --set rocksdb.writecf.target-file-size-base=320KiB";
+      "--set memory-usage-limit=4GiB --set coprocessor.region-split-size=2560KiB --set"
+          + " rocksdb.writecf.target-file-size-base=320KiB";
   private static final int CALLERS = 64;
   private static final int CACHED_KEYS = 2_000;
   private static final int UPDATES = 10_000;

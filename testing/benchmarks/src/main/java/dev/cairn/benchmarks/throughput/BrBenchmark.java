@@ -11,7 +11,7 @@ import dev.cairn.benchmarks.harness.Commands;
 import dev.cairn.benchmarks.harness.Usage;
 import dev.cairn.benchmarks.harness.Workspace;
 import dev.cairn.client.CairnClient;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.tls.Tls;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

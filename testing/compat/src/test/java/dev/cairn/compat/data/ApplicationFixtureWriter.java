@@ -9,7 +9,7 @@ import static dev.cairn.compat.data.LocalServers.cairn;
 
 import dev.cairn.client.CairnClient;
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -14,7 +14,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

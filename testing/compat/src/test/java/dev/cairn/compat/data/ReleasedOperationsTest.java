@@ -16,12 +16,12 @@ import dev.cairn.client.KeyValue;
 import dev.cairn.client.Range;
 import dev.cairn.client.WatchOptions;
 import dev.cairn.net.http.JsonHttpClient;
-import dev.cairn.net.placement.AccessToken;
-import dev.cairn.net.placement.AccessTokens;
 import dev.cairn.net.revocation.Revocations;
 import dev.cairn.net.revocation.RevokedKeys;
-import dev.cairn.net.tls.Tls;
 import dev.cairn.pd.PdServer;
+import dev.cairn.rpc.placement.AccessToken;
+import dev.cairn.rpc.placement.AccessTokens;
+import dev.cairn.rpc.tls.Tls;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -47,7 +47,8 @@ import org.junit.jupiter.params.provider.FieldSource;
 final class ReleasedOperationsTest {
   /// Generated clients sent this default, and so shortened a lease whose length they had omitted.
   private static final String CORRECTED_FACT =
-      "$.paths./v1/lock/renew.post.requestBody.content.application/json.schema.properties.lease_seconds.default number";
+      "$.paths./v1/lock/renew.post.requestBody.content.application/json.schema.properties.lease_seconds.default"
+          + " number";
 
   @Parameter private String release;
   @TempDir private Path temp;

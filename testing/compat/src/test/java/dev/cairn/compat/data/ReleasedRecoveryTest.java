@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.Range;
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.net.placement.AccessTokens;
+import dev.cairn.rpc.placement.AccessTokens;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

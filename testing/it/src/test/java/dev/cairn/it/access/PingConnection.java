@@ -3,7 +3,7 @@ package dev.cairn.it.access;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.net.channel.HostPort;
+import dev.cairn.rpc.channel.HostPort;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -6,7 +6,7 @@ import dev.cairn.benchmarks.br.BrClient;
 import dev.cairn.client.ApiVersion;
 import dev.cairn.client.CairnClient;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.tls.Tls;
 import kvproto.kvrpcpb.APIVersion;
 import kvproto.pdpb.SplitRegionsRequest;
 

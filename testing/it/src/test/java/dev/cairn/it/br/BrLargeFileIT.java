@@ -8,7 +8,7 @@ import dev.cairn.benchmarks.br.BrChecksum;
 import dev.cairn.benchmarks.br.BrClient;
 import dev.cairn.benchmarks.br.BrStorage;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.tls.Tls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package dev.cairn.it.cluster;
 
-import dev.cairn.net.tls.TlsConfig;
+import dev.cairn.rpc.tls.TlsConfig;
 import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;

@@ -1,7 +1,7 @@
 package dev.cairn.it.cluster;
 
 import dev.cairn.net.port.FreePorts;
-import dev.cairn.net.tls.TlsConfig;
+import dev.cairn.rpc.tls.TlsConfig;
 import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;

@@ -1,7 +1,7 @@
 package dev.cairn.it.cluster;
 
-import dev.cairn.net.tls.Tls;
-import dev.cairn.net.tls.TlsConfig;
+import dev.cairn.rpc.tls.Tls;
+import dev.cairn.rpc.tls.TlsConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import dev.cairn.client.CairnClientBuilder;
 import dev.cairn.net.port.FreePorts;
 import dev.cairn.net.proxy.PartitionProxy;
-import dev.cairn.net.tls.TlsConfig;
+import dev.cairn.rpc.tls.TlsConfig;
 import io.grpc.StatusRuntimeException;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;

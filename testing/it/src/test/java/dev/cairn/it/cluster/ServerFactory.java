@@ -3,7 +3,7 @@ package dev.cairn.it.cluster;
 import dev.cairn.it.cluster.Placement.Endpoint;
 import dev.cairn.it.cluster.Placement.Port;
 import dev.cairn.net.access.PlaintextCheck;
-import dev.cairn.net.channel.HostPort;
+import dev.cairn.rpc.channel.HostPort;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -11,7 +11,7 @@ import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.HashMap;

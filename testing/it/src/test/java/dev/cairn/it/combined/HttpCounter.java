@@ -8,7 +8,7 @@ import dev.cairn.http.HttpApiServer;
 import dev.cairn.it.cluster.Http;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.load.Progress;
-import dev.cairn.net.channel.HostPort;
+import dev.cairn.rpc.channel.HostPort;
 import java.util.Set;
 
 /// A transactional counter with one writer, who repeats each conditional increment over HTTP under

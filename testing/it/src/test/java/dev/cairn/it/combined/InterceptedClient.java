@@ -81,7 +81,7 @@ final class InterceptedClient implements TxnCluster {
       hasMetLock = true;
     }
     var reply = cluster.send(to, rpc, request, timeout);
-    if (reply instanceof Reply.Answered<R> answered
+    if (reply instanceof Reply.Response<R> answered
         && answered.answer() instanceof PrewriteResponse response) {
       observe(response);
     }
@@ -118,12 +118,12 @@ final class InterceptedClient implements TxnCluster {
   }
 
   @Override
-  public Optional<Led> region(Key stored) {
+  public Optional<RegionLeader> region(Key stored) {
     return cluster.region(stored);
   }
 
   @Override
-  public Optional<Led> region(Key stored, Duration timeout) {
+  public Optional<RegionLeader> region(Key stored, Duration timeout) {
     return cluster.region(stored, timeout);
   }
 
@@ -133,8 +133,8 @@ final class InterceptedClient implements TxnCluster {
   }
 
   @Override
-  public void atOnce(List<Runnable> tasks) {
-    cluster.atOnce(tasks);
+  public void runInParallel(List<Runnable> tasks) {
+    cluster.runInParallel(tasks);
   }
 
   @Override

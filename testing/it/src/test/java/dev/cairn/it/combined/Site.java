@@ -11,7 +11,7 @@ import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.it.cluster.Caller;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -16,7 +16,7 @@ import dev.cairn.it.hosts.HostPlacement;
 import dev.cairn.it.hosts.NetworkExtension;
 import dev.cairn.it.hosts.Zones;
 import dev.cairn.it.load.Load;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Queue;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.it.cluster.Command;
 import dev.cairn.it.hosts.Host;
-import dev.cairn.net.tls.TlsConfig;
+import dev.cairn.rpc.tls.TlsConfig;
 import java.util.UUID;
 
 /// Calls an HTTP server that `cairn cluster` or the operator has deployed.

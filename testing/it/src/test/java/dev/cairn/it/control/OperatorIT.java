@@ -9,7 +9,7 @@ import dev.cairn.backup.storage.S3Server;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.hosts.Host;
 import dev.cairn.it.hosts.NetworkExtension;
-import dev.cairn.net.tls.TlsConfig;
+import dev.cairn.rpc.tls.TlsConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;

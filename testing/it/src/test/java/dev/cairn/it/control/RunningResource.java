@@ -3,7 +3,7 @@ package dev.cairn.it.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.it.hosts.Network;
-import dev.cairn.net.tls.TlsConfig;
+import dev.cairn.rpc.tls.TlsConfig;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -6,7 +6,7 @@ import dev.cairn.it.cluster.ExternalProgram;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.it.cluster.TestSize;
 import dev.cairn.it.hosts.Host;
-import dev.cairn.net.tls.TlsConfig;
+import dev.cairn.rpc.tls.TlsConfig;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -3,7 +3,7 @@ package dev.cairn.it.dashboard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.tls.Tls;
 import dev.cairn.tools.bench.ClusterAddress;
 import dev.cairn.tools.bench.DashboardBenchmark;
 import dev.cairn.tools.bench.FakeTopology;

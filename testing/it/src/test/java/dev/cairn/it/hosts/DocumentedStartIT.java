@@ -10,7 +10,7 @@ import dev.cairn.it.cluster.ExternalProgram;
 import dev.cairn.it.cluster.GoExamples;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.net.tls.TlsConfig;
+import dev.cairn.rpc.tls.TlsConfig;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -4,7 +4,7 @@ import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.Openssl;
 import dev.cairn.it.cluster.Placement;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.net.channel.HostPort;
+import dev.cairn.rpc.channel.HostPort;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;

@@ -6,7 +6,7 @@ import dev.cairn.it.cluster.CairnProcess;
 import dev.cairn.it.cluster.Caller;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.net.tls.TlsConfig;
+import dev.cairn.rpc.tls.TlsConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

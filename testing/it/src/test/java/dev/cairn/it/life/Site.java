@@ -11,7 +11,7 @@ import dev.cairn.it.cluster.CairnClients;
 import dev.cairn.it.cluster.Command;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.net.http.JsonHttpClient;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import dev.cairn.tools.io.PdHttpClient;
 import java.util.HashMap;
 import java.util.List;

@@ -12,7 +12,7 @@ import dev.cairn.it.cluster.ExternalProgram;
 import dev.cairn.it.cluster.Member;
 import dev.cairn.it.cluster.Prometheus;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.net.placement.FeedTotals;
+import dev.cairn.rpc.placement.FeedTotals;
 import io.grpc.ConnectivityState;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;

@@ -86,8 +86,8 @@ final class EnvironmentAccessTest {
           "backup.br.BrCipher",
           "backup.storage.BackupCipher",
           "engine.cipher.SecureBytes",
-          "net.placement.AccessTokens",
-          "net.placement.StoreToken");
+          "rpc.placement.AccessTokens",
+          "rpc.placement.StoreToken");
 
   private static ArchRule rule(String root) {
     var mustBeSeeded = MAY_USE_SECURE_RANDOM.othersUnder(root);

@@ -20,6 +20,7 @@ final class LibraryBoundaryTest {
               resideInAnyPackage("io.grpc.."),
               Exemptions.of(
                   "net",
+                  "rpc",
                   "multiraft.transport.grpc",
                   "server.grpc",
                   "server.extension",
@@ -39,6 +40,7 @@ final class LibraryBoundaryTest {
               Exemptions.of(
                   "engine.metapb",
                   "net",
+                  "rpc",
                   "multiraft.transport.grpc",
                   "mvcc",
                   "store",

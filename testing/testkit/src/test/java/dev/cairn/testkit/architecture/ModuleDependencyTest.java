@@ -22,12 +22,7 @@ import org.junit.jupiter.api.Test;
 final class ModuleDependencyTest {
   /// The packages whose module is not the first part of their name.
   private static final Map<String, String> MODULE_OF_PACKAGE =
-      Map.of(
-          "net.channel", "rpc",
-          "net.placement", "rpc",
-          "net.tls", "rpc",
-          "net.txn", "rpc",
-          "spring", "spring-boot-starter");
+      Map.of("spring", "spring-boot-starter");
 
   /// The modules that each module may use. Generated code is covered by [LibraryBoundaryTest].
   private static final Map<String, Set<String>> TABLE = table();
@@ -116,11 +111,8 @@ final class ModuleDependencyTest {
     if (below.isEmpty()) {
       return "";
     }
-    var parts = below.substring(1).split("\\.", -1);
-    String module = MODULE_OF_PACKAGE.getOrDefault(parts[0], parts[0]);
-    return parts.length == 1
-        ? module
-        : MODULE_OF_PACKAGE.getOrDefault(parts[0] + "." + parts[1], module);
+    String first = below.substring(1).split("\\.", -1)[0];
+    return MODULE_OF_PACKAGE.getOrDefault(first, first);
   }
 
   @Test

@@ -98,7 +98,7 @@ final class ReplicaReadsTest extends StoreClusterFixture {
   // Stale reads
 
   private boolean servesStaleRead(int store, long timestamp) {
-    return read(store, new ReadFrom.Past(timestamp)) instanceof ReadOutcome.Granted;
+    return read(store, new ReadFrom.Stale(timestamp)) instanceof ReadOutcome.Granted;
   }
 
   private Map<RegionView, Long> resolved(int store, long timestamp) {
@@ -125,7 +125,7 @@ final class ReplicaReadsTest extends StoreClusterFixture {
     for (int store = 1; store <= 3; store++) {
       awaitSafeTs(store, 500);
     }
-    assertThat(read(follower, new ReadFrom.Past(501)))
+    assertThat(read(follower, new ReadFrom.Stale(501)))
         .isEqualTo(
             new ReadOutcome.Refused(
                 new RegionError.DataNotReady(

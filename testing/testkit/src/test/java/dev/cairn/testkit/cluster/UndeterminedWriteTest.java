@@ -10,7 +10,7 @@ import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionError;
-import dev.cairn.engine.replicated.Stages;
+import dev.cairn.engine.replicated.TimeDetails;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteListener;
 import dev.cairn.engine.replicated.WriteOutcome;
@@ -47,7 +47,7 @@ final class UndeterminedWriteTest extends StoreClusterFixture {
 
   @Test
   void aWritePastItsDeadlineIsRefusedInsteadOfBecomingUndetermined() {
-    var stages = new Stages(SystemEnv.create().clock());
+    var stages = new TimeDetails(SystemEnv.create().clock());
     stages.setTimeout(Duration.ZERO);
     stages.during(() ->
         assertThat(cluster.write(leader, put()))

@@ -19,7 +19,7 @@ import dev.cairn.client.routing.RegionLocation;
 import dev.cairn.client.routing.Remedies;
 import dev.cairn.client.routing.Router;
 import dev.cairn.client.routing.Target;
-import dev.cairn.net.channel.Backoff;
+import dev.cairn.rpc.channel.Backoff;
 import java.util.Collection;
 import java.util.Objects;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package dev.cairn.client.internal.transport;
 
 import dev.cairn.base.env.Loop;
 import dev.cairn.client.routing.ClientMetrics;
-import dev.cairn.net.channel.StreamDrain;
+import dev.cairn.rpc.channel.StreamDrain;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;

@@ -1,7 +1,7 @@
 package dev.cairn.client.internal.transport;
 
 import dev.cairn.base.env.Clock;
-import dev.cairn.net.channel.ChannelPool;
+import dev.cairn.rpc.channel.ChannelPool;
 import io.grpc.Channel;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;

@@ -2,7 +2,7 @@ package dev.cairn.client.internal.transport;
 
 import com.google.common.base.Throwables;
 import dev.cairn.base.env.Loop;
-import dev.cairn.net.channel.StatusText;
+import dev.cairn.rpc.channel.StatusText;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;

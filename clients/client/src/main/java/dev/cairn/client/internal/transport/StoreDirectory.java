@@ -5,7 +5,7 @@ import dev.cairn.client.policy.BreakerState;
 import dev.cairn.client.policy.CircuitBreakerPolicy;
 import dev.cairn.client.routing.ClientMetrics;
 import dev.cairn.client.routing.StoreAvailability;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

@@ -1,7 +1,7 @@
 package dev.cairn.client.internal.transport;
 
 import dev.cairn.base.env.Clock;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

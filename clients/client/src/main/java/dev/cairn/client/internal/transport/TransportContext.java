@@ -2,8 +2,8 @@ package dev.cairn.client.internal.transport;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.client.routing.ClientMetrics;
-import dev.cairn.net.channel.ChannelPool;
-import dev.cairn.net.channel.EventLoops;
+import dev.cairn.rpc.channel.ChannelPool;
+import dev.cairn.rpc.channel.EventLoops;
 import java.time.Duration;
 
 /// What the connections of a transport share.

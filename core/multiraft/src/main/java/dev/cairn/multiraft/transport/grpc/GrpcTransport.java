@@ -9,7 +9,7 @@ import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.OutgoingSnapshot;
 import dev.cairn.multiraft.transport.Transport;
 import dev.cairn.multiraft.transport.TransportListener;
-import dev.cairn.net.channel.ChannelPool;
+import dev.cairn.rpc.channel.ChannelPool;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -11,17 +11,16 @@ import dev.cairn.multiraft.transport.ReceivedSnapshot;
 import dev.cairn.multiraft.transport.StoreStatus;
 import dev.cairn.multiraft.transport.StoreStatus.PdConnection;
 import dev.cairn.multiraft.transport.StoreStatus.Phase;
-import dev.cairn.net.channel.WireBytes;
 import dev.cairn.raft.Message;
 import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.EntryKind;
 import dev.cairn.raft.log.SnapshotMeta;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import dev.cairn.raft.quorum.PeerSet;
+import dev.cairn.rpc.channel.WireBytes;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import kvproto.eraftpb.ConfState;
 import kvproto.eraftpb.EntryType;
 import kvproto.eraftpb.MessageType;
 import kvproto.eraftpb.Snapshot;
@@ -460,7 +459,7 @@ final class MessageCodec {
 
   private static Snapshot encode(SnapshotMeta meta) {
     var configuration = meta.configuration();
-    var conf = ConfState.newBuilder().setAutoLeave(configuration.autoLeave());
+    var conf = kvproto.eraftpb.ConfState.newBuilder().setAutoLeave(configuration.autoLeave());
     configuration.voters().forEach(conf::addVoters);
     configuration.outgoing().forEach(conf::addVotersOutgoing);
     configuration.learners().forEach(conf::addLearners);
@@ -481,9 +480,9 @@ final class MessageCodec {
         : new SnapshotMeta(meta.getIndex(), meta.getTerm(), configuration);
   }
 
-  private static @Nullable Configuration decode(ConfState conf) {
+  private static @Nullable ConfState decode(kvproto.eraftpb.ConfState conf) {
     try {
-      return new Configuration(
+      return new ConfState(
           peerSet(conf.getVotersList()),
           peerSet(conf.getVotersOutgoingList()),
           peerSet(conf.getLearnersList()),

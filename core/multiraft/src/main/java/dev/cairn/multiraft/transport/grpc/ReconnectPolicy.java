@@ -1,7 +1,7 @@
 package dev.cairn.multiraft.transport.grpc;
 
 import dev.cairn.base.env.RandomSource;
-import dev.cairn.net.channel.Backoff;
+import dev.cairn.rpc.channel.Backoff;
 import java.time.Duration;
 
 /// Decides when a broken link reconnects and whether to log the failure.

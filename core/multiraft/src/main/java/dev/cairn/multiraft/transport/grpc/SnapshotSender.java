@@ -10,7 +10,7 @@ import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.OutgoingSnapshot;
 import dev.cairn.multiraft.transport.ReceivedSnapshot;
 import dev.cairn.multiraft.transport.Transport.SnapshotResult;
-import dev.cairn.net.channel.ChannelPool;
+import dev.cairn.rpc.channel.ChannelPool;
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;

@@ -18,7 +18,7 @@ import dev.cairn.raft.Message;
 import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.EntryKind;
 import dev.cairn.raft.log.SnapshotMeta;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import dev.cairn.raft.quorum.PeerSet;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,7 +27,6 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
-import kvproto.eraftpb.ConfState;
 import kvproto.eraftpb.MessageType;
 import kvproto.eraftpb.Snapshot;
 import kvproto.eraftpb.SnapshotMetadata;
@@ -102,7 +101,7 @@ final class MessageCodecTest {
     return entries;
   }
 
-  private Configuration configuration() {
+  private ConfState configuration() {
     var voters = PeerSet.EMPTY;
     var outgoing = PeerSet.EMPTY;
     var learners = PeerSet.EMPTY;
@@ -124,7 +123,7 @@ final class MessageCodecTest {
       }
     }
     boolean autoLeave = !outgoing.isEmpty() && random.nextBoolean();
-    return new Configuration(voters, outgoing, learners, learnersNext, autoLeave);
+    return new ConfState(voters, outgoing, learners, learnersNext, autoLeave);
   }
 
   private GroupMessage.OfRaft addressed(Message message) {
@@ -303,7 +302,7 @@ final class MessageCodecTest {
   /// No message from another process may throw on the receiving thread.
   @Test
   void aSnapshotWithAnInvalidConfigurationIsDropped() {
-    var both = ConfState.newBuilder().addVoters(1).addLearners(1);
+    var both = kvproto.eraftpb.ConfState.newBuilder().addVoters(1).addLearners(1);
     var proto = RaftMessage.newBuilder();
     proto
         .getMessageBuilder()

@@ -16,12 +16,12 @@ import dev.cairn.multiraft.transport.ReceivedSnapshot;
 import dev.cairn.multiraft.transport.StoreStatus;
 import dev.cairn.multiraft.transport.Transport.SnapshotResult;
 import dev.cairn.multiraft.transport.TransportListener;
-import dev.cairn.net.channel.ChannelPool;
-import dev.cairn.net.channel.EventLoops;
 import dev.cairn.raft.Message;
 import dev.cairn.raft.log.SnapshotMeta;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import dev.cairn.raft.quorum.PeerSet;
+import dev.cairn.rpc.channel.ChannelPool;
+import dev.cairn.rpc.channel.EventLoops;
 import io.grpc.CallOptions;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
@@ -171,7 +171,7 @@ final class RecipientTest {
 
   private SnapshotResult sendSnapshot(String address) throws IOException {
     Files.writeString(ReceivedSnapshot.fileIn(dir, 0), "data");
-    var meta = new SnapshotMeta(9, 6, Configuration.of(PeerSet.of(11, 12), PeerSet.of()));
+    var meta = new SnapshotMeta(9, 6, ConfState.of(PeerSet.of(11, 12), PeerSet.of()));
     var install = new Message.InstallSnapshot(FROM.id(), TO.id(), 6, meta);
     var result = new CompletableFuture<SnapshotResult>();
     transport(address)

@@ -12,7 +12,7 @@ import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.multiraft.transport.TransportListener;
 import dev.cairn.raft.Message;
 import dev.cairn.raft.log.SnapshotMeta;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -71,7 +71,7 @@ final class SnapshotReceiverTest {
 
   private static SnapshotChunk installSnapshotChunk() {
     return headerChunk(
-        new Message.InstallSnapshot(1, 2, 6, new SnapshotMeta(9, 6, Configuration.ofVoters(1))));
+        new Message.InstallSnapshot(1, 2, 6, new SnapshotMeta(9, 6, ConfState.ofVoters(1))));
   }
 
   private static SnapshotChunk dataChunk(int file, String content) {

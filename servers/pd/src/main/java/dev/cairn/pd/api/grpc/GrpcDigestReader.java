@@ -2,8 +2,8 @@ package dev.cairn.pd.api.grpc;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.net.channel.ChannelPool;
 import dev.cairn.pd.service.logbackup.StoreVerifier;
+import dev.cairn.rpc.channel.ChannelPool;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.time.Duration;

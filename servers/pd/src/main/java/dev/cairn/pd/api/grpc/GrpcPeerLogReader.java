@@ -1,7 +1,7 @@
 package dev.cairn.pd.api.grpc;
 
 import dev.cairn.base.error.CairnException;
-import dev.cairn.net.channel.ChannelPool;
+import dev.cairn.rpc.channel.ChannelPool;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;

@@ -2,11 +2,11 @@ package dev.cairn.pd.api.grpc;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.format.MemberFormat;
-import dev.cairn.net.channel.ChannelPool;
-import dev.cairn.net.placement.FormatFields;
 import dev.cairn.pd.metadata.member.Greeting;
 import dev.cairn.pd.metadata.member.PeerAnswer;
 import dev.cairn.pd.metadata.member.PeerProbe;
+import dev.cairn.rpc.channel.ChannelPool;
+import dev.cairn.rpc.placement.FormatFields;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;

@@ -10,10 +10,10 @@ import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.base.env.Loops;
 import dev.cairn.net.debug.DiagnosticsService;
+import dev.cairn.net.status.HttpCaller;
 import dev.cairn.net.status.StatusReply;
 import dev.cairn.net.status.StatusRoute;
-import dev.cairn.net.status.Visitor;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.tls.Tls;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -122,12 +122,12 @@ public record LocalStatusRoutes(
                 .thenApply(form ->
                     handleSlow(
                         postHandler, form.contentUtf8(), dependencies.slowQueryPool()::tryExecute)))
-        : toResponse(Visitor.refusal(route.path()));
+        : toResponse(HttpCaller.refusal(route.path()));
   }
 
   private boolean isTrusted(ServiceRequestContext context) {
     var headers = context.request().headers();
-    return Visitor.of(
+    return HttpCaller.of(
             context.remoteAddress(),
             context.localAddress(),
             headers::contains,
@@ -140,7 +140,7 @@ public record LocalStatusRoutes(
       return handleSlow(route.reading(), context.query(), dependencies.slowQueryPool()::tryExecute);
     }
     if (!isTrusted(context)) {
-      return toResponse(Visitor.refusal(route.path()));
+      return toResponse(HttpCaller.refusal(route.path()));
     }
     // A profile runs for as long as the client asks.
     context.clearRequestTimeout();

@@ -1,7 +1,7 @@
 package dev.cairn.pd.api.grpc;
 
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.net.channel.ChannelPool;
+import dev.cairn.rpc.channel.ChannelPool;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;

@@ -2,14 +2,14 @@ package dev.cairn.pd.api.grpc;
 
 import dev.cairn.base.env.Env;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.net.channel.ChannelPool;
-import dev.cairn.net.channel.EventLoops;
-import dev.cairn.net.tls.Tls;
 import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.service.gc.LockResolverClient;
 import dev.cairn.pd.service.logbackup.StoreVerifier;
+import dev.cairn.rpc.channel.ChannelPool;
+import dev.cairn.rpc.channel.EventLoops;
+import dev.cairn.rpc.tls.Tls;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthCheckResponse.ServingStatus;

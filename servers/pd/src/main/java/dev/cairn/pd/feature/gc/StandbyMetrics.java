@@ -1,9 +1,9 @@
 package dev.cairn.pd.feature.gc;
 
 import dev.cairn.base.tso.Timestamps;
-import dev.cairn.net.placement.FeedTotals;
 import dev.cairn.pd.service.safepoint.GcState;
 import dev.cairn.pd.service.tso.TsoClock;
+import dev.cairn.rpc.placement.FeedTotals;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.cairn.pd.feature.history;
 
 import dev.cairn.base.history.BreakGateway;
-import dev.cairn.net.placement.BreakCodec;
 import dev.cairn.pd.api.grpc.RpcDispatcher;
 import dev.cairn.pd.extension.LeaderCore;
 import dev.cairn.pd.service.history.BreakStore;
+import dev.cairn.rpc.placement.BreakCodec;
 import io.grpc.stub.StreamObserver;
 import kvproto.cairnpb.BreakInfo;
 import kvproto.cairnpb.HistoryGrpc;

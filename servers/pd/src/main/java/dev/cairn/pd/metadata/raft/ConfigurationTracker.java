@@ -7,7 +7,7 @@ import dev.cairn.multiraft.transport.MessageEpoch;
 import dev.cairn.multiraft.transport.PeerRef;
 import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.kv.MetaView;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import dev.cairn.raft.membership.MembershipChange;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,9 +24,9 @@ final class ConfigurationTracker {
   private final Group group;
   private final MetaView view;
   private final List<Long> pendingRemovalNotices = new ArrayList<>();
-  private Configuration configuration;
+  private ConfState configuration;
 
-  ConfigurationTracker(Group group, MetaView view, Configuration configuration) {
+  ConfigurationTracker(Group group, MetaView view, ConfState configuration) {
     this.group = group;
     this.view = view;
     this.configuration = configuration;
@@ -51,7 +51,7 @@ final class ConfigurationTracker {
   }
 
   /// Called after a snapshot is applied.
-  void onSnapshotApplied(Configuration next) {
+  void onSnapshotApplied(ConfState next) {
     configuration = next;
   }
 

@@ -12,7 +12,7 @@ import dev.cairn.engine.raftlog.HardStateRecord;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.pd.metadata.kv.EngineView;
 import dev.cairn.pd.metadata.kv.MetaKeys;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import dev.cairn.raft.quorum.PeerSet;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -53,8 +53,8 @@ final class ReplicaStorage {
   }
 
   /// Derives the Raft configuration from the member records; every conf change updates both.
-  static Configuration configuration(Reads reads) {
-    return Configuration.of(ids(reads, MetaKeys.MEMBERS), ids(reads, MetaKeys.LEARNERS));
+  static ConfState configuration(Reads reads) {
+    return ConfState.of(ids(reads, MetaKeys.MEMBERS), ids(reads, MetaKeys.LEARNERS));
   }
 
   private static PeerSet ids(Reads reads, KeyRange members) {

@@ -1,14 +1,14 @@
 package dev.cairn.pd.monitoring.ready;
 
-import static dev.cairn.net.ready.Grade.ADVISORY;
-import static dev.cairn.net.ready.Grade.BASIC;
-import static dev.cairn.net.ready.Grade.FULL;
+import static dev.cairn.net.ready.ReadinessLevel.ADVISORY;
+import static dev.cairn.net.ready.ReadinessLevel.BASIC;
+import static dev.cairn.net.ready.ReadinessLevel.FULL;
 import static dev.cairn.net.ready.Subsystem.RAFT;
 import static dev.cairn.net.ready.Subsystem.SCHEDULING;
 import static dev.cairn.net.ready.Subsystem.STORAGE;
 
 import dev.cairn.base.env.WatchedLoops;
-import dev.cairn.net.ready.Finding;
+import dev.cairn.net.ready.CheckResult;
 import dev.cairn.net.ready.MachineChecks;
 import dev.cairn.net.ready.NamedCheck;
 import dev.cairn.net.ready.ReadyCheck;
@@ -107,16 +107,16 @@ public final class PdReadinessChecks {
         });
   }
 
-  private static Finding service(@Nullable Throwable stopped) {
+  private static CheckResult service(@Nullable Throwable stopped) {
     return readyIf(stopped == null, "PD has stopped: " + stopped);
   }
 
-  private static Finding clock(@Nullable TsoClock clock) {
+  private static CheckResult clock(@Nullable TsoClock clock) {
     if (clock == null) {
-      return Finding.READY;
+      return CheckResult.READY;
     }
     var skew = clock.skew();
-    return Finding.unless(
+    return CheckResult.unless(
         skew.compareTo(TsoClock.SKEW_MAX) <= 0
             ? ""
             : "the wall clock is %d s behind the timestamps, which advance with elapsed time; check the clocks of all PD members"
@@ -124,7 +124,7 @@ public final class PdReadinessChecks {
         Map.of("skew_ms", skew.toMillis()));
   }
 
-  private static Finding readyIf(boolean isReady, String reason) {
-    return isReady ? Finding.READY : Finding.notReady(reason);
+  private static CheckResult readyIf(boolean isReady, String reason) {
+    return isReady ? CheckResult.READY : CheckResult.notReady(reason);
   }
 }

@@ -1,8 +1,8 @@
 package dev.cairn.pd.schedule.driver;
 
 import dev.cairn.base.env.Clock;
-import dev.cairn.net.placement.RequestTotals;
 import dev.cairn.pd.cluster.StoreStats;
+import dev.cairn.rpc.placement.RequestTotals;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

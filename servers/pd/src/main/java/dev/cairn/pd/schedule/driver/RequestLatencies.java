@@ -1,7 +1,7 @@
 package dev.cairn.pd.schedule.driver;
 
 import dev.cairn.base.env.Clock;
-import dev.cairn.net.placement.RequestTotals;
+import dev.cairn.rpc.placement.RequestTotals;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

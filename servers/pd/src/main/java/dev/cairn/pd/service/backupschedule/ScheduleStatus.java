@@ -13,8 +13,8 @@ import dev.cairn.net.pdapi.BackupScheduleResponse.Run;
 import dev.cairn.net.pdapi.BackupScheduleResponse.Schedule;
 import dev.cairn.net.pdapi.BackupScheduleResponse.Window;
 import dev.cairn.net.pdapi.PdJson;
-import dev.cairn.net.placement.LogTaskState;
 import dev.cairn.pd.service.logbackup.StorageUrls;
+import dev.cairn.rpc.placement.LogTaskState;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -116,7 +116,8 @@ public record ScheduleStatus(
     var failures = new ArrayList<String>();
     if (lacksCredentials) {
       failures.add(
-          "the credentials of the storage were not recovered with PD's metadata; set the schedule again");
+          "the credentials of the storage were not recovered with PD's metadata; set the schedule"
+              + " again");
     }
     if (record.getFailedRuns() > 0) {
       failures.add("the last run failed: " + record.getFailure());

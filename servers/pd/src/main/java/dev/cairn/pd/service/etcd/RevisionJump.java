@@ -1,11 +1,11 @@
 package dev.cairn.pd.service.etcd;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.net.placement.AccessTokens;
-import dev.cairn.net.placement.ClientBlocks;
 import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.kv.MetaView;
+import dev.cairn.rpc.placement.AccessTokens;
+import dev.cairn.rpc.placement.ClientBlocks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -1,7 +1,7 @@
 package dev.cairn.pd.service.logbackup;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.net.placement.StoreToken;
+import dev.cairn.rpc.placement.StoreToken;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

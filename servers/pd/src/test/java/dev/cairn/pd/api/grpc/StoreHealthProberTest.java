@@ -3,7 +3,7 @@ package dev.cairn.pd.api.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.env.SystemEnv;
-import dev.cairn.net.tls.Tls;
+import dev.cairn.rpc.tls.Tls;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;

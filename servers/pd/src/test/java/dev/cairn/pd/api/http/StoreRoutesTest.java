@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.cairn.net.placement.StoreLookup;
 import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdServerFixture;
+import dev.cairn.rpc.placement.StoreLookup;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;

@@ -13,7 +13,7 @@ import dev.cairn.pd.metadata.raft.MemberHealth;
 import dev.cairn.pd.metadata.raft.MembershipAdmin;
 import dev.cairn.raft.membership.ChangeCalculator;
 import dev.cairn.raft.membership.ChangeOutcome;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import dev.cairn.raft.membership.MembershipChange;
 import java.util.HashMap;
 import java.util.List;
@@ -42,7 +42,7 @@ public final class FakeMembershipAdmin implements MembershipAdmin {
   private final Map<Long, MemberHealth> health = new HashMap<>();
   private final Membership membership;
   private final MembershipService membershipService;
-  private Configuration configuration;
+  private ConfState configuration;
   private long transferee;
   private boolean leads = true;
 
@@ -53,7 +53,7 @@ public final class FakeMembershipAdmin implements MembershipAdmin {
       health.put(member.id(), WELL);
     }
     meta.apply(batch);
-    configuration = Configuration.ofVoters(members.stream().mapToLong(Member::id).toArray());
+    configuration = ConfState.ofVoters(members.stream().mapToLong(Member::id).toArray());
     membership = new Membership(meta, members.getFirst().id(), members.getFirst()::id);
     membershipService = new MembershipService(this, membership, new SequentialIds());
   }
@@ -101,7 +101,7 @@ public final class FakeMembershipAdmin implements MembershipAdmin {
     return transferee;
   }
 
-  Configuration configuration() {
+  ConfState configuration() {
     return configuration;
   }
 

@@ -7,7 +7,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.pd.metadata.member.Member;
 import dev.cairn.pd.metadata.raft.MemberHealth;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import dev.cairn.raft.quorum.PeerSet;
 import java.util.List;
 import java.util.Set;
@@ -39,13 +39,13 @@ final class MembershipServiceTest {
     three.setHealth(joinState.self(), LAGS);
     service.tick(Set.of());
     assertThat(three.configuration())
-        .isEqualTo(Configuration.of(PeerSet.of(1, 2, 3), PeerSet.of(joinState.self())));
+        .isEqualTo(ConfState.of(PeerSet.of(1, 2, 3), PeerSet.of(joinState.self())));
     assertThatThrownBy(() -> service.promote(joinState.self()))
         .hasMessageContaining("not caught up");
 
     three.setHealth(joinState.self(), WELL);
     service.tick(Set.of());
-    assertThat(three.configuration()).isEqualTo(Configuration.ofVoters(1, 2, 3, joinState.self()));
+    assertThat(three.configuration()).isEqualTo(ConfState.ofVoters(1, 2, 3, joinState.self()));
     assertThat(names(three.membership().voters())).containsExactly("a", "b", "c", "d");
     assertThat(three.membership().learners()).isEmpty();
   }
@@ -134,10 +134,10 @@ final class MembershipServiceTest {
         .hasMessage(
             "removing PD 'b' would lose the quorum:"
                 + " of the 2 remaining voters, 2 must be alive, but 'a' is the only one");
-    assertThat(three.configuration()).isEqualTo(Configuration.ofVoters(1, 2, 3));
+    assertThat(three.configuration()).isEqualTo(ConfState.ofVoters(1, 2, 3));
 
     service.remove(3);
-    assertThat(three.configuration()).isEqualTo(Configuration.ofVoters(1, 2));
+    assertThat(three.configuration()).isEqualTo(ConfState.ofVoters(1, 2));
     service.remove(2);
     assertThatThrownBy(() -> service.remove(1)).hasMessageContaining("the only voter");
     assertThatThrownBy(() -> service.remove(2)).hasMessage("not found, pd: 2");

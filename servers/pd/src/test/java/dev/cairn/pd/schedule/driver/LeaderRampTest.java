@@ -2,7 +2,7 @@ package dev.cairn.pd.schedule.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.net.placement.RequestTotals;
+import dev.cairn.rpc.placement.RequestTotals;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;

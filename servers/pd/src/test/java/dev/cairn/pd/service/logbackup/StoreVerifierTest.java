@@ -3,7 +3,7 @@ package dev.cairn.pd.service.logbackup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.net.placement.StoreToken;
+import dev.cairn.rpc.placement.StoreToken;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -5,7 +5,7 @@ import dev.cairn.backup.log.FlushResult;
 import dev.cairn.backup.log.LogBackupWorker;
 import dev.cairn.backup.log.RegionCheckpoint;
 import dev.cairn.engine.replicated.RegionError;
-import dev.cairn.net.placement.StoreToken;
+import dev.cairn.rpc.placement.StoreToken;
 import dev.cairn.server.error.ErrorMapper;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;

@@ -8,7 +8,7 @@ import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.ReadOutcome;
 import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionView;
-import dev.cairn.net.channel.WireBytes;
+import dev.cairn.rpc.channel.WireBytes;
 import dev.cairn.server.extension.RequestPaths;
 import dev.cairn.server.extension.StoreContext;
 import dev.cairn.server.grpc.NetworkMemory;

@@ -16,7 +16,7 @@ import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.mvcc.record.StoredKeys;
-import dev.cairn.net.channel.WireBytes;
+import dev.cairn.rpc.channel.WireBytes;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.BulkWrites;

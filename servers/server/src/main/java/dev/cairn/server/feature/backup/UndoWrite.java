@@ -12,7 +12,7 @@ import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteOutcome;
-import dev.cairn.net.channel.WireBytes;
+import dev.cairn.rpc.channel.WireBytes;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.handler.RegionRequests;
 import dev.cairn.server.raw.RawRules;

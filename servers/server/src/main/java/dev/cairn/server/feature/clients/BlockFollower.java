@@ -2,9 +2,9 @@ package dev.cairn.server.feature.clients;
 
 import dev.cairn.base.env.Loop;
 import dev.cairn.net.access.BlockFile;
-import dev.cairn.net.placement.ClientBlocks;
-import dev.cairn.net.placement.PdCall;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.ClientBlocks;
+import dev.cairn.rpc.placement.PdCall;
+import dev.cairn.rpc.placement.PdClient;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HashMap;

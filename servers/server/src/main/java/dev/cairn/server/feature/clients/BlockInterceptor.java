@@ -1,7 +1,7 @@
 package dev.cairn.server.feature.clients;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.net.txn.RequestSources;
+import dev.cairn.rpc.txn.RequestSources;
 import dev.cairn.server.grpc.CallerNames;
 import dev.cairn.server.handler.KeyScope;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;

@@ -5,7 +5,7 @@ import com.google.protobuf.Message;
 import dev.cairn.base.env.Periodic;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.net.access.BlockFile;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import dev.cairn.server.extension.RequestPaths;
 import dev.cairn.server.extension.RunningStore;
 import dev.cairn.server.extension.StoreContext;

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.tso.Timestamps;
-import dev.cairn.net.txn.LockInfos;
+import dev.cairn.rpc.txn.LockInfos;
 import dev.cairn.server.feature.clients.LockHolder.Place;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -8,7 +8,7 @@ import dev.cairn.mvcc.read.LockScan;
 import dev.cairn.mvcc.read.MvccReader;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.RecordException;
-import dev.cairn.net.txn.LockInfos;
+import dev.cairn.rpc.txn.LockInfos;
 import dev.cairn.store.Store;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,7 +3,7 @@ package dev.cairn.server.feature.clients;
 import dev.cairn.base.env.Loop;
 import dev.cairn.engine.CorruptDataException;
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.PdClient;
 import dev.cairn.server.extension.StoreContext;
 import dev.cairn.server.grpc.CallerNames;
 import io.grpc.Status;

@@ -2,9 +2,9 @@ package dev.cairn.server.feature.fence;
 
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Periodic;
-import dev.cairn.net.placement.LogTaskClient;
-import dev.cairn.net.placement.PdCall;
-import dev.cairn.net.placement.PdClient;
+import dev.cairn.rpc.placement.LogTaskClient;
+import dev.cairn.rpc.placement.PdCall;
+import dev.cairn.rpc.placement.PdClient;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import kvproto.cairnpb.FenceHeartbeatRequest;

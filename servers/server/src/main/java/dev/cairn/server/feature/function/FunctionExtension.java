@@ -16,8 +16,8 @@ import dev.cairn.functions.run.HiddenPairs;
 import dev.cairn.functions.run.KeyFormat;
 import dev.cairn.functions.wasm.DeployedFunctions;
 import dev.cairn.mvcc.read.TxnValues;
-import dev.cairn.net.channel.WireBytes;
-import dev.cairn.net.placement.FunctionCatalogClient;
+import dev.cairn.rpc.channel.WireBytes;
+import dev.cairn.rpc.placement.FunctionCatalogClient;
 import dev.cairn.server.extension.RequestPaths;
 import dev.cairn.server.extension.RunningStore;
 import dev.cairn.server.extension.StoreContext;
@@ -136,7 +136,8 @@ public final class FunctionExtension implements StoreExtension {
           formatGate.target().includes(FormatLevel.LEVEL_3)
               ? new CallOutcome.Refused(RegionError.ServerBusy.awaiting(FormatLevel.LEVEL_3))
               : new CallOutcome.Failed(
-                  "functions need format level 3; finish the upgrade, and see cairn ctl format-level",
+                  "functions need format level 3; finish the upgrade, and see cairn ctl"
+                      + " format-level",
                   FunctionResult.getDefaultInstance()));
       return;
     }

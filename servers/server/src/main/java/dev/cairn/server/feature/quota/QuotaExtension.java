@@ -2,7 +2,7 @@ package dev.cairn.server.feature.quota;
 
 import dev.cairn.base.env.Periodic;
 import dev.cairn.base.error.Invariant;
-import dev.cairn.net.placement.LogTaskClient;
+import dev.cairn.rpc.placement.LogTaskClient;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.extension.RequestPaths;
 import dev.cairn.server.extension.RunningStore;

@@ -7,7 +7,7 @@ import dev.cairn.net.access.KeyspaceSet;
 import dev.cairn.net.access.Permission;
 import dev.cairn.net.access.PermissionTable;
 import dev.cairn.net.access.Role;
-import dev.cairn.net.txn.RequestSources;
+import dev.cairn.rpc.txn.RequestSources;
 import dev.cairn.server.handler.KeyScope;
 import dev.cairn.server.handler.RpcTable;
 import java.util.Optional;

@@ -3,7 +3,7 @@ package dev.cairn.server.grpc.access;
 import dev.cairn.net.access.AccessControl;
 import dev.cairn.net.access.Caller;
 import dev.cairn.net.access.Permission;
-import dev.cairn.net.channel.OnBehalfOf;
+import dev.cairn.rpc.channel.OnBehalfOf;
 import io.grpc.Attributes;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;

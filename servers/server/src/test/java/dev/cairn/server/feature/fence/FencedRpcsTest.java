@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 
 import com.google.protobuf.Empty;
 import dev.cairn.base.env.SystemEnv;
-import dev.cairn.net.channel.ChannelPool;
-import dev.cairn.net.channel.EventLoops;
-import dev.cairn.net.channel.HostPort;
-import dev.cairn.net.testing.FakePd;
+import dev.cairn.rpc.channel.ChannelPool;
+import dev.cairn.rpc.channel.EventLoops;
+import dev.cairn.rpc.channel.HostPort;
+import dev.cairn.rpc.testing.FakePd;
 import dev.cairn.server.StoreServer;
 import dev.cairn.server.config.StoreServerConfig;
 import dev.cairn.server.grpc.GrpcTestServer;
@@ -60,7 +60,8 @@ final class FencedRpcsTest {
           Map.entry(
               "import_sstpb.ImportSST",
               "Upload Write RawWrite SwitchMode GetMode DuplicateDetect ClearFiles"
-                  + " AddForcePartitionRange RemoveForcePartitionRange Download SetDownloadSpeedLimit"),
+                  + " AddForcePartitionRange RemoveForcePartitionRange Download"
+                  + " SetDownloadSpeedLimit"),
           Map.entry("backup.Backup", "backup"),
           Map.entry("cairnpb.BackupStorage", "ProbeStorage"),
           Map.entry("logbackup.LogBackup", "GetLastFlushTSOfRegion SubscribeFlushEvent FlushNow"),

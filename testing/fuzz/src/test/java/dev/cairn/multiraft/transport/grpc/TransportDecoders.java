@@ -16,7 +16,7 @@ import dev.cairn.raft.Message;
 import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.EntryKind;
 import dev.cairn.raft.log.SnapshotMeta;
-import dev.cairn.raft.membership.Configuration;
+import dev.cairn.raft.membership.ConfState;
 import dev.cairn.raft.quorum.PeerSet;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -47,7 +47,7 @@ public final class TransportDecoders {
   private static Stream<GroupMessage> raftMessages() {
     var entries = List.of(new Entry(7, 11, EntryKind.NORMAL, Samples.bytes("data")));
     var configuration =
-        new Configuration(PeerSet.of(5), PeerSet.of(4, 5), PeerSet.of(6), PeerSet.of(4), true);
+        new ConfState(PeerSet.of(5), PeerSet.of(4, 5), PeerSet.of(6), PeerSet.of(4), true);
     return Stream.of(
             new Message.Append(5, 6, 7, 10, 7, entries, 9),
             new Message.AppendReply(5, 6, 7, 10, true, 8, 6, 9),

@@ -1,0 +1,106 @@
+package dev.cairn.rpc.placement;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import kvproto.cairnpb.ChangeLogTaskRequest;
+import kvproto.cairnpb.ClaimRequest;
+import kvproto.cairnpb.ClaimResponse;
+import kvproto.cairnpb.GetLogTaskStatusRequest;
+import kvproto.cairnpb.LogBackupTaskGrpc;
+import kvproto.cairnpb.LogTaskHeartbeatRequest;
+import kvproto.cairnpb.LogTaskHeartbeatResponse;
+import kvproto.cairnpb.LogTaskInfo;
+import kvproto.cairnpb.LogTaskStatusResponse;
+import kvproto.cairnpb.StartLogTaskRequest;
+
+/// The calls of a [PdClient] for the log backup task. It fills in the request headers. Thread-safe.
+public final class LogTaskClient {
+  private final PdCaller caller;
+
+  LogTaskClient(PdCaller caller) {
+    this.caller = caller;
+  }
+
+  /// Whether a call failed because PD is of a release without log backup.
+  public static boolean isUnsupported(Throwable failure) {
+    return Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED;
+  }
+
+  /// The result of `call`; empty if PD is of a release without its method.
+  static <R> CompletableFuture<Optional<R>> ifSupported(CompletableFuture<R> call) {
+    return call.thenApply(Optional::of)
+        .exceptionallyCompose(failure ->
+            isUnsupported(failure)
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : CompletableFuture.failedFuture(failure));
+  }
+
+  /// Starts the task.
+  public CompletableFuture<LogTaskStatusResponse> start(StartLogTaskRequest request) {
+    return caller.call(
+        new PdCall<>(
+            LogBackupTaskGrpc.getStartLogTaskMethod(),
+            header -> request.toBuilder().setHeader(header).build(),
+            LogTaskStatusResponse::getHeader));
+  }
+
+  /// Pauses, resumes or stops the task that started at `startTs`.
+  public CompletableFuture<LogTaskStatusResponse> change(
+      long startTs, ChangeLogTaskRequest.Change change) {
+    return caller.call(
+        new PdCall<>(
+            LogBackupTaskGrpc.getChangeLogTaskMethod(),
+            header ->
+                ChangeLogTaskRequest.newBuilder()
+                    .setHeader(header)
+                    .setStartTs(startTs)
+                    .setChange(change)
+                    .build(),
+            LogTaskStatusResponse::getHeader));
+  }
+
+  /// The task, if there is one, and what the stores have reported. It has no credentials.
+  public CompletableFuture<LogTaskStatusResponse> status() {
+    return caller.call(
+        new PdCall<>(
+            LogBackupTaskGrpc.getGetLogTaskStatusMethod(),
+            header -> GetLogTaskStatusRequest.newBuilder().setHeader(header).build(),
+            LogTaskStatusResponse::getHeader));
+  }
+
+  /// Sends a store's report and returns the task. A PD without log backup has no task.
+  public CompletableFuture<Optional<LogTaskInfo>> heartbeat(LogTaskHeartbeatRequest request) {
+    var call =
+        new PdCall<>(
+            LogBackupTaskGrpc.getLogTaskHeartbeatMethod(),
+            header -> request.toBuilder().setHeader(header).build(),
+            LogTaskHeartbeatResponse::getHeader);
+    return ifSupported(caller.call(call))
+        .thenApply(response ->
+            response
+                .filter(LogTaskHeartbeatResponse::hasTask)
+                .map(LogTaskHeartbeatResponse::getTask));
+  }
+
+  /// A store's claim on a backup storage; empty if PD is of a release without claims.
+  public CompletableFuture<Optional<ClaimResponse>> claimStorage(ClaimRequest request) {
+    return claim(LogBackupTaskGrpc.getClaimBackupStorageMethod(), request);
+  }
+
+  /// The same for the command of a full backup.
+  public CompletableFuture<Optional<ClaimResponse>> claimFullBackup(ClaimRequest request) {
+    return claim(LogBackupTaskGrpc.getClaimFullBackupMethod(), request);
+  }
+
+  private CompletableFuture<Optional<ClaimResponse>> claim(
+      MethodDescriptor<ClaimRequest, ClaimResponse> method, ClaimRequest request) {
+    return ifSupported(
+        caller.call(
+            new PdCall<>(
+                method,
+                header -> request.toBuilder().setHeader(header).build(),
+                ClaimResponse::getHeader)));
+  }
+}

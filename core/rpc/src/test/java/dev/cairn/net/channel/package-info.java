@@ -1,4 +1,0 @@
-@NullMarked
-package dev.cairn.net.channel;
-
-import org.jspecify.annotations.NullMarked;

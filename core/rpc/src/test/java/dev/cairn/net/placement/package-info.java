@@ -1,4 +1,0 @@
-@NullMarked
-package dev.cairn.net.placement;
-
-import org.jspecify.annotations.NullMarked;

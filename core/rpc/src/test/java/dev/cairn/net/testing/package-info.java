@@ -1,5 +1,0 @@
-/// Fake gRPC servers for the tests of all modules that call PD.
-@NullMarked
-package dev.cairn.net.testing;
-
-import org.jspecify.annotations.NullMarked;

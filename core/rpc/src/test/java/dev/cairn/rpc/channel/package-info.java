@@ -1,0 +1,4 @@
+@NullMarked
+package dev.cairn.rpc.channel;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.cairn.rpc.placement;
+
+import org.jspecify.annotations.NullMarked;
