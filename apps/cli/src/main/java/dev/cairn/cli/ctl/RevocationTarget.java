@@ -49,7 +49,7 @@ record RevocationTarget(String key, String name, boolean isForClients) {
           file
               + (leaves.isEmpty()
                   ? " is a CA, which cannot be revoked; replace it, and remove it from every CA"
-                        + " file"
+                      + " file"
                   : " has several certificates; revoke one at a time"));
     }
     var leaf = leaves.getFirst();

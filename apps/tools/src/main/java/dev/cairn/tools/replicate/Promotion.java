@@ -143,7 +143,7 @@ final class Promotion {
             + (isRecorded
                 ? ""
                 : ". The standby cannot recognise the primary's plain timestamps, since recording"
-                      + " the cut-over needs an admin certificate and a PD of release 0.4"));
+                    + " the cut-over needs an admin certificate and a PD of release 0.4"));
   }
 
   /// Records the break in history, and removes the standby's fence, which must not have changed.

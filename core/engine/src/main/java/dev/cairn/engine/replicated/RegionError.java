@@ -150,7 +150,7 @@ public sealed interface RegionError {
     @Override
     public String message() {
       return "a reverse scan without an upper bound must begin in the last region, but the client"
-                 + " sent it to region "
+          + " sent it to region "
           + region
           + "; give the scan an upper bound";
     }

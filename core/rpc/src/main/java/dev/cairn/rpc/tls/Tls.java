@@ -168,9 +168,9 @@ public final class Tls implements AutoCloseable {
         .log(
             expired
                 ? "TLS certificate has expired and peers will reject new connections; replace the"
-                      + " certificate file"
+                    + " certificate file"
                 : "TLS certificate expires soon; replace the certificate file, no restart is"
-                      + " needed");
+                    + " needed");
     return true;
   }
 

@@ -45,7 +45,7 @@ public final class ClusterLogFlush {
     public String cause() {
       return problems.isEmpty()
           ? "all stores flushed, so an open transaction, a running scan or a Region without a"
-                + " leader holds the checkpoint"
+              + " leader holds the checkpoint"
           : String.join("; ", problems);
     }
   }

@@ -487,7 +487,7 @@ public final class RestoreJob {
             ? "restore into a new cluster, or beside the existing data with --into-prefix"
             : options.prefix().isEmpty()
                 ? "restore beside the existing keys with --into-prefix, or change them with 'cairn"
-                      + " undo'"
+                    + " undo'"
                 : "choose an --into-prefix that no key starts with";
     ranges.forEach(range -> target.requireEmpty(range, nowSeconds.getAsLong(), advice));
   }

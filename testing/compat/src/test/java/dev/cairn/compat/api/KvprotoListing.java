@@ -12,8 +12,7 @@ import java.util.Locale;
 import java.util.Objects;
 
 /// Lists what a generated `kvproto` class is generated from: fields, enum values or RPC methods.
-/// These determine both its Java methods and its wire format, and are far smaller than the 10 MB of
-/// generated classes.
+/// These determine its wire format.
 final class KvprotoListing {
   private KvprotoListing() {}
 

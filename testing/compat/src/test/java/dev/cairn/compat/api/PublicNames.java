@@ -5,21 +5,18 @@ import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.cairn.cli.Main;
 import dev.cairn.cli.terminal.Console;
 import java.io.IOException;
+import java.lang.classfile.AnnotationValue;
+import java.lang.classfile.Attributes;
+import java.lang.classfile.ClassFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import javassist.ClassPool;
-import javassist.CtClass;
-import javassist.Modifier;
-import javassist.NotFoundException;
-import javassist.bytecode.AnnotationsAttribute;
-import javassist.bytecode.annotation.StringMemberValue;
 import picocli.CommandLine;
 
-/// Lists the public names outside the Java API, one in each line:
+/// Lists the names that the manual shows, except those of Java, one in each line:
 ///
 /// ```
 /// command cairn raw get [FLAG]
@@ -42,22 +39,25 @@ final class PublicNames {
           "servers/embedded",
           "clients/spring-boot-starter");
 
+  /// Hidden in the help, but passed by tools that start TiKV.
+  private static final List<String> TIKV_FLAGS = List.of("--metrics-addr");
+
   private final SortedSet<String> names = new TreeSet<>();
 
   private PublicNames() {}
 
   /// Writes the names of the checkout in the first argument to the file in the second.
-  static void main(String[] arguments) throws IOException, NotFoundException {
+  static void main(String[] arguments) throws IOException, ClassNotFoundException {
     Files.write(Path.of(arguments[1]), of(Path.of(arguments[0])));
   }
 
   /// The names of a checkout, whose classes must be on the class path.
-  static SortedSet<String> of(Path checkout) throws IOException, NotFoundException {
+  static SortedSet<String> of(Path checkout) throws IOException, ClassNotFoundException {
     var list = new PublicNames();
     list.addCommand("command cairn", Main.commandLine(Console.system()));
     list.addSettings(checkout.resolve("docs/reference/configuration.md"));
     list.addMetrics(checkout.resolve("docs/reference/metrics.md"));
-    var properties = new ClassPool(true).get("dev.cairn.spring.CairnProperties");
+    var properties = Class.forName("dev.cairn.spring.CairnProperties");
     list.addProperties("spring " + prefixOf(properties), properties);
     list.addResource(checkout.resolve("deploy/operator/crd.yaml"));
     for (var library : LIBRARIES) {
@@ -70,7 +70,11 @@ final class PublicNames {
 
   private void addCommand(String path, CommandLine command) {
     names.add(path);
-    command.getCommandSpec().optionsMap().keySet().forEach(flag -> names.add(path + " " + flag));
+    for (var option : command.getCommandSpec().options()) {
+      if (!option.hidden() || TIKV_FLAGS.contains(option.longestName())) {
+        List.of(option.names()).forEach(flag -> names.add(path + " " + flag));
+      }
+    }
     command.getSubcommands().forEach((name, sub) -> addCommand(path + " " + name, sub));
   }
 
@@ -106,25 +110,29 @@ final class PublicNames {
     return CODE.matcher(markdown).results().map(found -> found.group(1)).toList();
   }
 
-  private static String prefixOf(CtClass properties) {
-    var annotations =
-        (AnnotationsAttribute)
-            properties.getClassFile().getAttribute(AnnotationsAttribute.visibleTag);
-    var annotation =
-        annotations.getAnnotation(
-            "org.springframework.boot.context.properties.ConfigurationProperties");
-    return ((StringMemberValue) annotation.getMemberValue("prefix")).getValue();
+  /// Reads the class file, because Spring's annotation is not on the class path.
+  private static String prefixOf(Class<?> properties) throws IOException {
+    try (var in = properties.getResourceAsStream(properties.getSimpleName() + ".class")) {
+      return ClassFile.of()
+          .parse(in.readAllBytes())
+          .findAttribute(Attributes.runtimeVisibleAnnotations())
+          .orElseThrow()
+          .annotations()
+          .stream()
+          .flatMap(annotation -> annotation.elements().stream())
+          .filter(element -> element.name().equalsString("prefix"))
+          .map(element -> ((AnnotationValue.OfString) element.value()).stringValue())
+          .findFirst()
+          .orElseThrow();
+    }
   }
 
-  private void addProperties(String path, CtClass properties) throws NotFoundException {
-    for (var field : properties.getDeclaredFields()) {
-      if (Modifier.isStatic(field.getModifiers())) {
-        continue;
-      }
-      if (field.getType().getName().startsWith("dev.cairn.spring.")) {
-        addProperties(path + "." + field.getName(), field.getType());
+  private void addProperties(String path, Class<?> properties) {
+    for (var component : properties.getRecordComponents()) {
+      if (component.getType().isRecord()) {
+        addProperties(path + "." + component.getName(), component.getType());
       } else {
-        names.add(path + "." + field.getName());
+        names.add(path + "." + component.getName());
       }
     }
   }

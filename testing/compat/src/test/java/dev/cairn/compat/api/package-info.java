@@ -1,4 +1,5 @@
-/// Compares the public Java API with that of each release. See docs/internals/compatibility.md.
+/// Checks that the documented names of the previous release still exist. See
+/// docs/internals/compatibility.md.
 @NullMarked
 package dev.cairn.compat.api;
 

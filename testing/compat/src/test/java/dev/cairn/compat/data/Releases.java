@@ -17,13 +17,13 @@ public final class Releases {
   /// All releases, oldest first.
   public static final List<String> ALL = List.of("0.1", "0.2", "0.3", "0.4", "0.5");
 
-  /// The releases whose Java API is recorded.
-  public static final List<String> WITH_JAVA_API = ALL.subList(0, 4);
+  /// The release whose documented names are recorded, in `names.txt` and `kvproto.txt`.
+  public static final String PREVIOUS = ALL.getLast();
 
   /// The releases that have backups, exports and sagas.
   static final List<String> WITH_APPLICATION = ALL.subList(1, ALL.size());
 
-  /// The releases that also have `features.zip`, `files.zip` and `names.txt`.
+  /// The releases that also have `features.zip` and `files.zip`.
   public static final List<String> WITH_FEATURES = ALL.subList(2, ALL.size());
 
   /// The releases that also have `operations.zip` and `http.txt`.
