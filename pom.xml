@@ -249,7 +249,6 @@
           </configuration>
         </plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.9.0</version></plugin>
-        <plugin><artifactId>maven-help-plugin</artifactId><version>3.5.1</version></plugin>
         <plugin><artifactId>maven-install-plugin</artifactId><version>3.2.0</version></plugin>
         <!-- These two run the tests of a bare `mvn verify`. ./cairn test uses testing/runner instead. -->
         <plugin>

@@ -140,32 +140,6 @@ project_version() {
   die "$home/pom.xml has no version"
 }
 
-# Applications depend on the Maven versions of earlier releases, so the libraries are installed under those too.
-released_versions='0.1.0-SNAPSHOT 0.4.0-SNAPSHOT 0.5.0-SNAPSHOT'
-
-install_libraries() {
-  local version old directory file copy repository_file=$home/target/local-repository
-  version=$(project_version)
-  maven install -pl :cairn-client,:cairn-embedded,:cairn-spring-boot-starter -am -Dquick -Pdocs \
-    help:evaluate -Dexpression=settings.localRepository "-Doutput=$repository_file" "$@"
-  for directory in "$(<"$repository_file")"/dev/cairn/*/"$version"; do
-    [[ -d $directory ]] || die "Maven installed nothing in ${directory%/*/*}"
-    for old in $released_versions; do
-      rm -rf "${directory%/*}/$old"
-      mkdir "${directory%/*}/$old"
-      for file in "$directory"/*; do
-        copy=${file##*/}
-        copy=${directory%/*}/$old/${copy/$version/$old}
-        case $file in
-          *.jar) cp "$file" "$copy" ;;
-          *) sed "s/${version//./\\.}/$old/g" "$file" >"$copy" ;;
-        esac
-      done
-    done
-  done
-  echo "cairn: installed the libraries as $version, and also as ${released_versions// /, }" >&2
-}
-
 # There are none for musl: zstd-jni, Netty and async-profiler have Linux libraries only for glibc.
 platforms='linux-x86_64 linux-aarch64 macos-x86_64 macos-aarch64'
 
@@ -264,7 +238,7 @@ build_command() {
     test) run_tests "$@" ;;
     format) maven -q spotless:apply "$@" ;;
     build) is_built || build ;;
-    install) install_libraries "$@" ;;
+    install) maven install -pl :cairn-client,:cairn-embedded,:cairn-spring-boot-starter -am -Dquick -Pdocs "$@" ;;
     release) release "$@" ;;
   esac
 }

@@ -188,33 +188,11 @@ final class LauncherTest {
   }
 
   @Test
-  void installPassesItsArgumentsToMavenAndAlsoProvidesTheVersionsOfAllReleases()
-      throws IOException, InterruptedException {
+  void installPassesItsArgumentsToMaven() throws IOException, InterruptedException {
     javaHome("25");
-    box.write("target/local-repository", box.path("a b").toString());
-    var client = "a b/dev/cairn/cairn-client/";
-    box.write(client + "1.2.3/cairn-client-1.2.3.pom", "<version>1.2.3</version> 1-2-3\n");
-    box.write(client + "1.2.3/cairn-client-1.2.3.jar", "classes of 1.2.3");
-    box.write(client + "0.1.0-SNAPSHOT/outdated.jar", "");
-
     assertThat(box.succeeds("cairn", "install", "-Dmaven.repo.local=a b"))
         .contains("\ninstall\n-pl\n:cairn-client,:cairn-embedded,:cairn-spring-boot-starter\n")
         .contains("\n-Dmaven.repo.local=a b\n");
-
-    for (var version : List.of("0.1.0-SNAPSHOT", "0.4.0-SNAPSHOT", "0.5.0-SNAPSHOT")) {
-      var old = box.path(client + version);
-      assertThat(old.resolve("cairn-client-" + version + ".pom"))
-          .hasContent("<version>" + version + "</version> 1-2-3");
-      assertThat(old.resolve("cairn-client-" + version + ".jar")).hasContent("classes of 1.2.3");
-      assertThat(old.resolve("outdated.jar")).doesNotExist();
-    }
-  }
-
-  @Test
-  void installFailsIfMavenInstalledNothing() throws IOException, InterruptedException {
-    javaHome("25");
-    box.write("target/local-repository", box.path("empty").toString());
-    assertThat(box.fails("cairn", "install")).contains("Maven installed nothing");
   }
 
   @Test
@@ -542,7 +520,8 @@ final class LauncherTest {
     javaHome("25");
     assertThat(box.fails("cairn", "release", "--platform", "all", "--platform", "windows"))
         .isEqualTo(
-            "cairn: unknown platform 'windows'; choose from linux-x86_64, linux-aarch64, macos-x86_64, macos-aarch64 or all\n");
+            "cairn: unknown platform 'windows'; choose from linux-x86_64, linux-aarch64,"
+                + " macos-x86_64, macos-aarch64 or all\n");
     assertThat(box.fails("cairn", "release", "--platform=")).contains("unknown platform ''");
     assertThat(box.fails("cairn", "release", "--platform")).contains("needs a name");
     assertThat(box.fails("cairn", "release", "linux-x86_64")).contains("takes only --platform");

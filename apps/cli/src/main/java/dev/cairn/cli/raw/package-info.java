@@ -1,5 +1,4 @@
-/// The `cairn raw` commands, the connection flags that commands share, and deprecated forwarders to
-/// `dev.cairn.client.internal`.
+/// The `cairn raw` commands, and the connection flags that commands share.
 @NullMarked
 package dev.cairn.cli.raw;
 

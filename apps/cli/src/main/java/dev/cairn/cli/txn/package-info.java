@@ -1,5 +1,4 @@
-/// The `cairn txn` commands, and a deprecated forwarder to
-/// [dev.cairn.client.internal.RemoteTxnCluster].
+/// The `cairn txn` commands.
 @NullMarked
 package dev.cairn.cli.txn;
 

@@ -2,7 +2,7 @@ package dev.cairn.compat.data;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.MemComparable;
-import dev.cairn.cli.raw.Cluster;
+import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.pd.PdServer;
 import dev.cairn.rpc.placement.PdClient;
@@ -24,7 +24,6 @@ import kvproto.tikvpb.TikvGrpc;
 
 /// One PD and one store on a fixture's directories, with stubs to call them. Also compiled against
 /// the released jars, so it uses no test library and nothing newer than that release.
-@SuppressWarnings("deprecation") // The released jars have no other way to connect.
 final class FixtureCluster implements AutoCloseable {
   /// The wall clock's time when a fixture is written.
   static final Instant WRITTEN = Instant.parse("2020-01-01T00:00:00Z");
@@ -41,7 +40,7 @@ final class FixtureCluster implements AutoCloseable {
   final RawFormat format;
   final PdServer pd;
   final StoreServer store;
-  final Cluster client;
+  final ClusterConnection client;
 
   FixtureCluster(Path root, RawFormat format, Instant pdTime, Instant storeTime) {
     this(root, format, pdTime, storeTime, "", "");
@@ -62,7 +61,7 @@ final class FixtureCluster implements AutoCloseable {
         StoreServer.start(
             LocalServers.envAt(storeTime),
             LocalServers.store(root.resolve("store"), pd, format, storeTables));
-    client = Cluster.connect(List.of(pd.clientAddress()), LocalServers.TIMEOUT, 1);
+    client = ClusterConnection.connect(List.of(pd.clientAddress()), LocalServers.TIMEOUT, 1);
   }
 
   static ByteString bytes(String text) {
