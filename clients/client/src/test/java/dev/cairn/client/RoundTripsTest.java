@@ -308,6 +308,6 @@ final class RoundTripsTest {
 
     /// The caller does not wait for these.
     @Override
-    public void later(Runnable task) {}
+    public void runInBackground(Runnable task) {}
   }
 }

@@ -321,7 +321,7 @@ final class DeadTransactionTest {
     }
 
     @Override
-    public void later(Runnable task) {
+    public void runInBackground(Runnable task) {
       task.run();
     }
 

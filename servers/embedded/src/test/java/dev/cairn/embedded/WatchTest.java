@@ -510,8 +510,8 @@ final class WatchTest {
     }
 
     @Override
-    public void later(Runnable task) {
-      cluster.later(task);
+    public void runInBackground(Runnable task) {
+      cluster.runInBackground(task);
     }
   }
 

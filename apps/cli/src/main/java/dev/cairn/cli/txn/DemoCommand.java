@@ -18,7 +18,8 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "demo",
     description =
-        "Shows each step of a transfer between two accounts, and a write conflict. It writes the keys demo/alice and demo/bob.")
+        "Shows each step of a transfer between two accounts, and a write conflict. It writes the"
+            + " keys demo/alice and demo/bob.")
 final class DemoCommand extends CliCommand {
   private static final ByteString ALICE = ByteString.copyFromUtf8("demo/alice");
   private static final ByteString BOB = ByteString.copyFromUtf8("demo/bob");
@@ -79,7 +80,7 @@ final class DemoCommand extends CliCommand {
       case CommitOutcome.Committed _ -> {}
       case CommitOutcome.RolledBack(var reason) ->
           throw new CairnException(ErrorCode.REQUEST_FAILED, "transaction rolled back: " + reason);
-      case CommitOutcome.Unknown(var reason) ->
+      case CommitOutcome.Undetermined(var reason) ->
           throw new CairnException(
               ErrorCode.REQUEST_FAILED, "transaction outcome unknown: " + reason);
     }

@@ -104,7 +104,7 @@ record NarratedCluster(TxnCluster delegate, KeyCodec codec, Console console) imp
 
   /// Runs the task immediately, for the same reason.
   @Override
-  public void later(Runnable task) {
+  public void runInBackground(Runnable task) {
     task.run();
   }
 }

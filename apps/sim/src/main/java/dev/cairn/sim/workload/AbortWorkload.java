@@ -22,7 +22,7 @@ final class AbortWorkload implements Workload {
   AbortWorkload(Client client, AbortChecker checker) {
     var env = Objects.requireNonNull(client.machine().process()).env();
     var cluster = new SimTxnCluster(client, false);
-    var router = new Router(env.clock(), env.random(), CallLimiter.POLICY, cluster::later);
+    var router = new Router(env.clock(), env.random(), CallLimiter.POLICY, cluster::schedule);
     this.client = client;
     this.checker = checker;
     this.sweep = new LockSweep(cluster, router, KeyCodec.TXN, TIMEOUT);

@@ -49,7 +49,7 @@ final class BackupTxnWorkload implements Workload {
             () -> transaction.delete(SimTxnClient.bytes(key))));
     switch (transaction.commit()) {
       case CommitOutcome.Committed(var commitTs) -> history.addCommitted(commitTs, writes);
-      case CommitOutcome.Unknown _ -> history.addUndetermined(startTs, writes);
+      case CommitOutcome.Undetermined _ -> history.addUndetermined(startTs, writes);
       case CommitOutcome.RolledBack _ -> {}
     }
     return true;

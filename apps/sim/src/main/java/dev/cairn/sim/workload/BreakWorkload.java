@@ -204,7 +204,7 @@ final class BreakWorkload implements Workload {
         history.acknowledgeWrite(key, commitTs);
         yield toDestroy.add(new Committed(key, commitTs));
       }
-      case CommitOutcome.Unknown _, CommitOutcome.RolledBack _ -> false;
+      case CommitOutcome.Undetermined _, CommitOutcome.RolledBack _ -> false;
     };
   }
 

@@ -55,7 +55,7 @@ final class SimTxnClient {
   static Transactions publicApi(
       Workload.Client client, SimTxnCluster cluster, Duration timeout, AdmissionPolicy limits) {
     var env = Objects.requireNonNull(client.machine().process()).env();
-    var router = new Router(env.clock(), env.random(), limits, cluster::later);
+    var router = new Router(env.clock(), env.random(), limits, cluster::schedule);
     return new Transactions(
         TxnContext.of(
             cluster, router, randomConfig(client.random(), timeout, Duration.ofSeconds(1))));

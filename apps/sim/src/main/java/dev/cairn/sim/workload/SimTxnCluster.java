@@ -245,7 +245,7 @@ final class SimTxnCluster implements TxnCluster {
   }
 
   @Override
-  public void later(Runnable task) {
+  public void runInBackground(Runnable task) {
     if (!dropsBackgroundTasks) {
       spawn(task);
     }
@@ -257,7 +257,7 @@ final class SimTxnCluster implements TxnCluster {
   }
 
   @Override
-  public void later(Duration delay, Runnable task) {
+  public void schedule(Duration delay, Runnable task) {
     spawn(() -> {
       pause(delay);
       long stalled = stalledUntil - client.cluster().world().now();

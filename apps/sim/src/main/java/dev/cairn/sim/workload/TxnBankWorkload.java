@@ -151,7 +151,7 @@ final class TxnBankWorkload implements Workload {
 
   private void commit(Transaction transaction) {
     var outcome = transaction.commit();
-    if (aborts != null && !(outcome instanceof CommitOutcome.Unknown)) {
+    if (aborts != null && !(outcome instanceof CommitOutcome.Undetermined)) {
       long commitTs = outcome instanceof CommitOutcome.Committed(long ts) ? ts : 0;
       aborts.onOwnerTold(transaction.startTs(), commitTs);
     }

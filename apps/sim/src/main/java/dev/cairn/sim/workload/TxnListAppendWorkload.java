@@ -100,7 +100,7 @@ final class TxnListAppendWorkload implements Workload {
             onRollback(invokedAt, reason);
             yield Status.ABORTED;
           }
-          case CommitOutcome.Unknown _ -> Status.UNKNOWN;
+          case CommitOutcome.Undetermined _ -> Status.UNKNOWN;
         };
     long completedAt =
         status == Status.UNKNOWN ? RegisterOperation.NEVER : client.cluster().world().now();

@@ -80,7 +80,7 @@ final class BankWorkload {
       case CommitOutcome.RolledBack(var reason) ->
           throw new CairnException(
               ErrorCode.REQUEST_FAILED, "cannot write the accounts: " + reason);
-      case CommitOutcome.Unknown(var reason) ->
+      case CommitOutcome.Undetermined(var reason) ->
           throw new CairnException(
               ErrorCode.REQUEST_FAILED, "cannot tell whether the accounts were written: " + reason);
     }
@@ -116,7 +116,7 @@ final class BankWorkload {
     return switch (transaction.commit()) {
       case CommitOutcome.Committed _ -> Result.COMMITTED;
       case CommitOutcome.RolledBack _ -> Result.CONFLICT;
-      case CommitOutcome.Unknown _ -> Result.UNKNOWN;
+      case CommitOutcome.Undetermined _ -> Result.UNKNOWN;
     };
   }
 

@@ -1,6 +1,6 @@
 package dev.cairn.tools.replicate;
 
-import dev.cairn.client.internal.WriteFence;
+import dev.cairn.tools.fence.WriteFence;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

@@ -2,8 +2,8 @@ package dev.cairn.tools.replicate;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.google.protobuf.ByteString;
-import dev.cairn.client.internal.WriteFence;
 import dev.cairn.net.json.Json;
+import dev.cairn.tools.fence.WriteFence;
 import org.jspecify.annotations.Nullable;
 
 /// What the command keeps in a write fence, as JSON.

@@ -1,8 +1,8 @@
 package dev.cairn.tools.replicate;
 
-import dev.cairn.client.internal.WriteFence;
-import dev.cairn.client.internal.WriteFenceException;
-import dev.cairn.client.internal.WriteFences;
+import dev.cairn.tools.fence.WriteFence;
+import dev.cairn.tools.fence.WriteFenceException;
+import dev.cairn.tools.fence.WriteFences;
 import dev.cairn.tools.io.ErrorLine;
 import java.time.Duration;
 import java.util.List;

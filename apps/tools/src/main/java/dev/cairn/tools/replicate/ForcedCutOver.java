@@ -6,9 +6,9 @@ import dev.cairn.client.error.InterruptedCallException;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.client.internal.WriteFence;
-import dev.cairn.client.internal.WriteFenceException;
-import dev.cairn.client.internal.WriteFences;
+import dev.cairn.tools.fence.WriteFence;
+import dev.cairn.tools.fence.WriteFenceException;
+import dev.cairn.tools.fence.WriteFences;
 import dev.cairn.tools.io.ErrorLine;
 import java.util.ArrayList;
 import java.util.List;
@@ -185,7 +185,8 @@ public final class ForcedCutOver {
       }
     } catch (UnavailableException | RejectedException e) {
       promotion.warn(
-          "the old primary may get a later commit, which a watch lists only once its fence is removed: "
+          "the old primary may get a later commit, which a watch lists only once its fence is"
+              + " removed: "
               + ErrorLine.of(e));
     }
     return old.timestamp() + PrimaryStop.COMMIT_LEAD;
@@ -224,7 +225,8 @@ public final class ForcedCutOver {
     var warnings = new ArrayList<String>();
     if (last.heartbeat() == null && !sharesTimestamps) {
       warnings.add(
-          "a replicator of release 0.3 does not record the primary's time, so new timestamps are only known to exceed those in the standby's data");
+          "a replicator of release 0.3 does not record the primary's time, so new timestamps are"
+              + " only known to exceed those in the standby's data");
     }
     warnings.add(
         "the primary's commits after %d are left out, and it has the only copy of them. If it returns, save them with 'cairn watch --from %d%s' before you empty it"
@@ -238,7 +240,9 @@ public final class ForcedCutOver {
             + ". If it returns, save its raw keys with 'cairn export --raw'");
     if (last.gap() == null) {
       warnings.add(
-          "the primary's GC stays held until --gc-ttl has passed. To end the hold, run on the primary, with --keyspace for a keyspace that has its own GC: cairn ctl gc remove-barrier "
+          "the primary's GC stays held until --gc-ttl has passed. To end the hold, run on the"
+              + " primary, with --keyspace for a keyspace that has its own GC: cairn ctl gc"
+              + " remove-barrier "
               + new Standby(standby.client(keyspace)).gcHoldId());
     }
     return warnings;

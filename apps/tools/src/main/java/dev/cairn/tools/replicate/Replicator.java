@@ -3,7 +3,7 @@ package dev.cairn.tools.replicate;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.client.error.RejectedException;
-import dev.cairn.client.internal.WriteFence;
+import dev.cairn.tools.fence.WriteFence;
 import dev.cairn.tools.io.ErrorLine;
 import java.time.Duration;
 import java.util.HashSet;

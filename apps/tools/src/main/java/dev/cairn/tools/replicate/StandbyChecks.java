@@ -1,7 +1,7 @@
 package dev.cairn.tools.replicate;
 
 import dev.cairn.client.error.RejectedException;
-import dev.cairn.client.internal.WriteFence;
+import dev.cairn.tools.fence.WriteFence;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -32,7 +32,8 @@ final class StandbyChecks {
   static void requireSameScope(Site standby, Fence fence) {
     if (standby.hasAllKeyspaces() && !fence.isSet()) {
       throw new RejectedException(
-          "the cluster of --to is no standby as a whole; name a --keyspace, or first run a replicator without one",
+          "the cluster of --to is no standby as a whole; name a --keyspace, or first run a"
+              + " replicator without one",
           null);
     }
   }
@@ -49,7 +50,8 @@ final class StandbyChecks {
     }
     if (primary.fence().read().names(replication.standby().identity())) {
       throw new RejectedException(
-          "the cluster of --to was cut over from this primary, and a new standby must be empty and unused",
+          "the cluster of --to was cut over from this primary, and a new standby must be empty and"
+              + " unused",
           null);
     }
     var standby = replication.standby();

@@ -204,7 +204,7 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
   }
 
   @Override
-  public void later(Runnable task) {
+  public void runInBackground(Runnable task) {
     threads.runCleanup(task);
   }
 
@@ -219,14 +219,14 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
   }
 
   @Override
-  public void later(Duration delay, Runnable task) {
-    laterIf(delay, () -> true, task);
+  public void schedule(Duration delay, Runnable task) {
+    scheduleIf(delay, () -> true, task);
   }
 
   /// Holds no thread between the runs.
   @Override
   public void repeat(Duration delay, BooleanSupplier isNeeded, Runnable task) {
-    laterIf(
+    scheduleIf(
         delay,
         isNeeded,
         () -> {
@@ -235,7 +235,7 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
         });
   }
 
-  private void laterIf(Duration delay, BooleanSupplier isNeeded, Runnable task) {
+  private void scheduleIf(Duration delay, BooleanSupplier isNeeded, Runnable task) {
     var unused =
         cluster
             .timers()
@@ -243,14 +243,14 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
             .thenRun(() -> {
               // A dropped timer would end a chain of renewals.
               if (isNeeded.getAsBoolean() && !threads.tryRunRenewal(task)) {
-                laterIf(THREAD_RETRY_DELAY, isNeeded, task);
+                scheduleIf(THREAD_RETRY_DELAY, isNeeded, task);
               }
             });
   }
 
   /// Uses the JDK's timer thread, which outlives the client and waits for no event loop.
   @Override
-  public void callBackLater(Duration delay, Runnable task) {
+  public void scheduleCallback(Duration delay, Runnable task) {
     CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, threads::runCallback)
         .execute(task);
   }

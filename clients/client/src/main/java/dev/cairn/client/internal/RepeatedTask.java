@@ -21,7 +21,7 @@ public final class RepeatedTask {
   ///
   /// @param name what the task does, for the log
   public RepeatedTask(TxnContext context, String name, Duration delay, Runnable task) {
-    this(context, context.cluster()::callBackLater, name, delay, task);
+    this(context, context.cluster()::scheduleCallback, name, delay, task);
   }
 
   private RepeatedTask(
@@ -40,7 +40,7 @@ public final class RepeatedTask {
   /// A task that renews a lease. It must not call the application.
   public static RepeatedTask renewal(
       TxnContext context, String name, Duration delay, Runnable task) {
-    return new RepeatedTask(context, context.cluster()::later, name, delay, task);
+    return new RepeatedTask(context, context.cluster()::schedule, name, delay, task);
   }
 
   /// Schedules the first run.

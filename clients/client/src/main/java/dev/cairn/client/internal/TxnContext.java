@@ -30,7 +30,7 @@ public record TxnContext(
   /// A context for API V1 without threads of its own.
   public static TxnContext of(
       TxnCluster cluster, Clock clock, RandomSource random, TxnConfig config) {
-    return of(cluster, new Router(clock, random, CallLimiter.POLICY, cluster::later), config);
+    return of(cluster, new Router(clock, random, CallLimiter.POLICY, cluster::schedule), config);
   }
 
   /// The same, with a given router.

@@ -128,7 +128,7 @@ public final class Lease implements AutoCloseable {
   private void release(long deadlineNanos) {
     if (!guarded.stream().allMatch(KvTransaction::isFinished)) {
       if (nowNanos() - deadlineNanos < 0) {
-        transactions.context().cluster().later(RELEASE_DELAY, () -> release(deadlineNanos));
+        transactions.context().cluster().schedule(RELEASE_DELAY, () -> release(deadlineNanos));
       }
       return;
     }
@@ -146,7 +146,7 @@ public final class Lease implements AutoCloseable {
     } else {
       expiresNanos.set(ENDED);
       renewal.stop();
-      transactions.context().cluster().callBackLater(Duration.ZERO, this::end);
+      transactions.context().cluster().scheduleCallback(Duration.ZERO, this::end);
     }
   }
 
@@ -161,7 +161,7 @@ public final class Lease implements AutoCloseable {
     if (remaining.isZero()) {
       end();
     } else {
-      transactions.context().cluster().callBackLater(remaining, this::endOnExpiry);
+      transactions.context().cluster().scheduleCallback(remaining, this::endOnExpiry);
     }
   }
 

@@ -17,7 +17,7 @@ final class LeaseRenewer {
   }
 
   void start() {
-    context.txn().context().cluster().later(context.lease().dividedBy(3), this::renew);
+    context.txn().context().cluster().schedule(context.lease().dividedBy(3), this::renew);
   }
 
   void stop() {

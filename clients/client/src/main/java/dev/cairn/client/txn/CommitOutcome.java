@@ -9,5 +9,5 @@ public sealed interface CommitOutcome {
   record RolledBack(String why) implements CommitOutcome {}
 
   /// The outcome could not be determined in time. Either all writes take effect or none do.
-  record Unknown(String why) implements CommitOutcome {}
+  record Undetermined(String why) implements CommitOutcome {}
 }

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /// | `PREWRITING` | all keys are prewritten, in 2PC | `COMMITTING` |
 /// | `COMMITTING` | the primary key is committed | `COMMITTED` |
 /// | `PREWRITING`, `COMMITTING` | a key error | `REFUSED` |
-/// | `REFUSED` | the other requests have ended | `UNKNOWN` after an abort while in doubt, otherwise `ROLLED_BACK` |
-/// | `PREWRITING`, `COMMITTING`, `REFUSED` | an exception, such as a timeout | `UNKNOWN` while in doubt, otherwise `ROLLED_BACK` |
+/// | `REFUSED` | the other requests have ended | `UNDETERMINED` after an abort while in doubt, otherwise `ROLLED_BACK` |
+/// | `PREWRITING`, `COMMITTING`, `REFUSED` | an exception, such as a timeout | `UNDETERMINED` while in doubt, otherwise `ROLLED_BACK` |
 ///
 /// The commit is in doubt while a request that could have committed it has no response. A request
 /// counts from before it is sent, because sending may throw.
@@ -30,7 +30,7 @@ final class CommitTracker {
     REFUSED,
     COMMITTED,
     ROLLED_BACK,
-    UNKNOWN
+    UNDETERMINED
   }
 
   private final int keyCount;
@@ -136,10 +136,12 @@ final class CommitTracker {
   }
 
   private CommitOutcome end(CairnException reason, boolean mayHaveCommitted, State... allowed) {
-    moveTo(mayHaveCommitted ? State.UNKNOWN : State.ROLLED_BACK, allowed);
+    moveTo(mayHaveCommitted ? State.UNDETERMINED : State.ROLLED_BACK, allowed);
     failure = reason;
     var why = String.valueOf(reason.getMessage());
-    return mayHaveCommitted ? new CommitOutcome.Unknown(why) : new CommitOutcome.RolledBack(why);
+    return mayHaveCommitted
+        ? new CommitOutcome.Undetermined(why)
+        : new CommitOutcome.RolledBack(why);
   }
 
   private boolean isInDoubt() {

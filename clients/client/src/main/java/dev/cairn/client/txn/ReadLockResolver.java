@@ -1,7 +1,6 @@
 package dev.cairn.client.txn;
 
 import dev.cairn.base.env.Clock;
-import dev.cairn.base.env.Dice;
 import dev.cairn.base.env.RandomSource;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.Router;
@@ -22,12 +21,6 @@ public final class ReadLockResolver {
         new RegionRequestSender(
             cluster, new Router(clock, random), KeyCodec.TXN, TracerProvider.noop().get(""));
     this.resolver = new LockResolver(sender);
-  }
-
-  /// @deprecated Pass a [RandomSource].
-  @Deprecated
-  public ReadLockResolver(TxnCluster cluster, Clock clock, Dice random) {
-    this(cluster, clock, (RandomSource) random);
   }
 
   /// Checks the lock's transaction, and removes the lock in the background if it has finished.

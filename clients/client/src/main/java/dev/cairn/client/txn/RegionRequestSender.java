@@ -372,7 +372,7 @@ final class RegionRequestSender {
 
   /// Runs cleanup in the background. If it fails, other transactions resolve the leftover locks.
   void runInBackground(Runnable task) {
-    cluster.later(ignoringFailures(task));
+    cluster.runInBackground(ignoringFailures(task));
   }
 
   /// See [TxnCluster#repeat]. A failure does not end the runs, since the cluster may recover.

@@ -190,7 +190,7 @@ public final class StreamedTransaction implements AutoCloseable {
                 new LockWaitLimit(),
                 key -> false));
     var outcome = committer.run(sender.deadlineIn(config.timeout()));
-    if (outcome instanceof CommitOutcome.Unknown) {
+    if (outcome instanceof CommitOutcome.Undetermined) {
       throw new UndeterminedException(
           "the transaction may or may not have committed: "
               + committer.tracker().failure().getMessage(),

@@ -350,7 +350,7 @@ public final class Transaction {
       return committed.commitTs();
     }
     var cause = Invariant.present(attempt.failure(), "the cause of a failed commit");
-    if (attempt.outcome() instanceof CommitOutcome.Unknown) {
+    if (attempt.outcome() instanceof CommitOutcome.Undetermined) {
       throw new UndeterminedException(
           "the transaction may or may not have committed: " + cause.getMessage(), cause);
     }
@@ -512,7 +512,7 @@ public final class Transaction {
       return null;
     } catch (CairnException error) {
       return new CommitAttempt(
-          new CommitOutcome.Unknown(String.valueOf(error.getMessage())), false, error);
+          new CommitOutcome.Undetermined(String.valueOf(error.getMessage())), false, error);
     }
   }
 

@@ -2,7 +2,6 @@ package dev.cairn.client.txn;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.env.Clock;
-import dev.cairn.base.env.Dice;
 import dev.cairn.base.env.RandomSource;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.error.RejectedException;
@@ -40,28 +39,16 @@ public final class TxnClient {
     this(cluster, clock, random, config, TracerProvider.noop().get(""));
   }
 
-  /// @deprecated Pass a [RandomSource].
-  @Deprecated
-  public TxnClient(TxnCluster cluster, Clock clock, Dice random, TxnConfig config) {
-    this(cluster, clock, (RandomSource) random, config);
-  }
-
   /// Creates a client that records a span for each request, as a child of the caller's span. Stores
   /// with a trace collector add their own spans.
   public TxnClient(
       TxnCluster cluster, Clock clock, RandomSource random, TxnConfig config, Tracer tracer) {
     this(
         cluster,
-        new Router(clock, random, CallLimiter.POLICY, cluster::later),
+        new Router(clock, random, CallLimiter.POLICY, cluster::schedule),
         KeyCodec.TXN,
         config,
         tracer);
-  }
-
-  /// @deprecated Pass a [RandomSource].
-  @Deprecated
-  public TxnClient(TxnCluster cluster, Clock clock, Dice random, TxnConfig config, Tracer tracer) {
-    this(cluster, clock, (RandomSource) random, config, tracer);
   }
 
   /// Not a public API. Creates a client that shares `router`. Its keys are wire keys.

@@ -130,7 +130,7 @@ public interface TxnCluster {
   void runInParallel(List<Runnable> tasks);
 
   /// Runs a task in the background. It is safe to drop the task.
-  void later(Runnable task);
+  void runInBackground(Runnable task);
 
   /// Not a public API. Runs work on this thread, and keeps the connections open until it has ended.
   /// The work must have a deadline.
@@ -145,18 +145,18 @@ public interface TxnCluster {
 
   /// Runs a task in the background after a delay. Renewals use it, so it should not depend on
   /// threads that the application can occupy.
-  default void later(Duration delay, Runnable task) {
-    later(() -> {
+  default void schedule(Duration delay, Runnable task) {
+    runInBackground(() -> {
       pause(delay);
       task.run();
     });
   }
 
-  /// Like [#later(Duration, Runnable)], and again with that delay between the runs.
+  /// Like [#schedule(Duration, Runnable)], and again with that delay between the runs.
   ///
   /// @param isNeeded ends the runs by returning false; may run on any thread and must not block
   default void repeat(Duration delay, BooleanSupplier isNeeded, Runnable task) {
-    later(
+    schedule(
         delay,
         () -> {
           while (isNeeded.getAsBoolean()) {
@@ -166,9 +166,9 @@ public interface TxnCluster {
         });
   }
 
-  /// Like [#later(Duration, Runnable)], for a task that calls the application. It may compute or
+  /// Like [#schedule(Duration, Runnable)], for a task that calls the application. It may compute or
   /// block without delaying other tasks, and it also runs if the client has been closed.
-  default void callBackLater(Duration delay, Runnable task) {
-    later(delay, task);
+  default void scheduleCallback(Duration delay, Runnable task) {
+    schedule(delay, task);
   }
 }

@@ -29,34 +29,4 @@ public record TxnConfig(
   public TxnConfig withTwoPhaseCommit() {
     return new TxnConfig(timeout, lockTtl, 0, false, linearizable);
   }
-
-  /// @deprecated Use [#timeout()].
-  @Deprecated
-  public Duration patience() {
-    return timeout;
-  }
-
-  /// @deprecated Use [#lockTtl()].
-  @Deprecated
-  public Duration lockTime() {
-    return lockTtl;
-  }
-
-  /// @deprecated Use [#linearizable()].
-  @Deprecated
-  public boolean inOrderOfTime() {
-    return linearizable;
-  }
-
-  /// @deprecated Use [#withTimeout].
-  @Deprecated
-  public TxnConfig withPatience(Duration timeout) {
-    return withTimeout(timeout);
-  }
-
-  /// @deprecated Use [#withTwoPhaseCommit].
-  @Deprecated
-  public TxnConfig inTwoPhases() {
-    return withTwoPhaseCommit();
-  }
 }

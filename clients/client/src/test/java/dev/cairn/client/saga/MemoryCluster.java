@@ -226,12 +226,12 @@ public final class MemoryCluster implements TxnCluster {
   }
 
   @Override
-  public void later(Runnable task) {
-    later(Duration.ZERO, task);
+  public void runInBackground(Runnable task) {
+    schedule(Duration.ZERO, task);
   }
 
   @Override
-  public void later(Duration delay, Runnable task) {
+  public void schedule(Duration delay, Runnable task) {
     background.schedule(delay, task);
   }
 }

@@ -153,7 +153,7 @@ final class CommitterTest {
         CommitResponse.newBuilder()
             .setError(KeyError.newBuilder().setAbort("below the GC safe point"))
             .build());
-    assertThat(transaction.commit()).isInstanceOf(CommitOutcome.Unknown.class);
+    assertThat(transaction.commit()).isInstanceOf(CommitOutcome.Undetermined.class);
   }
 
   @Test

@@ -207,16 +207,16 @@ final class ScriptedCluster implements TxnCluster {
   }
 
   @Override
-  public void later(Duration delay, Runnable task) {
+  public void schedule(Duration delay, Runnable task) {
     if (dropsDelayedTasks) {
       lastDroppedTask = task;
     } else {
-      TxnCluster.super.later(delay, task);
+      TxnCluster.super.schedule(delay, task);
     }
   }
 
   @Override
-  public void later(Runnable task) {
+  public void runInBackground(Runnable task) {
     task.run();
   }
 }

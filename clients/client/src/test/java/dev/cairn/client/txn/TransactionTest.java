@@ -173,7 +173,7 @@ final class TransactionTest {
       return reply(PrewriteResponse.newBuilder().addErrors(conflict).build());
     });
     var patient = TxnConfig.DEFAULT.withTimeout(Duration.ofMinutes(1));
-    assertThat(writing(patient, "a").commit()).isInstanceOf(CommitOutcome.Unknown.class);
+    assertThat(writing(patient, "a").commit()).isInstanceOf(CommitOutcome.Undetermined.class);
     assertThat(cluster.requests(PrewriteRequest.class)).hasSize(5);
   }
 
@@ -193,11 +193,11 @@ final class TransactionTest {
   @Test
   void outcomeIsUnknownIfTheDecidingResponseIsLost() {
     cluster.respondWith(_ -> new Reply.NoResponse<>());
-    assertThat(writing(CONFIG, "a").commit()).isInstanceOf(CommitOutcome.Unknown.class);
+    assertThat(writing(CONFIG, "a").commit()).isInstanceOf(CommitOutcome.Undetermined.class);
     cluster.respondWith(request ->
         request instanceof CommitRequest ? new Reply.NoResponse<>() : successReply(request));
     assertThat(writing(CONFIG.withTwoPhaseCommit(), "a").commit())
-        .isInstanceOf(CommitOutcome.Unknown.class);
+        .isInstanceOf(CommitOutcome.Undetermined.class);
   }
 
   @Test
@@ -210,7 +210,7 @@ final class TransactionTest {
         return successReply(request);
       });
       var config = decisive == PrewriteRequest.class ? CONFIG : CONFIG.withTwoPhaseCommit();
-      assertThat(writing(config, "a").commit()).isInstanceOf(CommitOutcome.Unknown.class);
+      assertThat(writing(config, "a").commit()).isInstanceOf(CommitOutcome.Undetermined.class);
       assertThat(cluster.requests(BatchRollbackRequest.class)).isEmpty();
     }
   }
@@ -510,7 +510,7 @@ final class TransactionTest {
         cluster.requests(PrewriteRequest.class).size() == 1
             ? new Reply.NoResponse<>()
             : reply(PrewriteResponse.newBuilder().addErrors(abort).build()));
-    assertThat(writing(CONFIG, "a").commit()).isInstanceOf(CommitOutcome.Unknown.class);
+    assertThat(writing(CONFIG, "a").commit()).isInstanceOf(CommitOutcome.Undetermined.class);
 
     cluster.respondWith(request -> {
       if (!(request instanceof CommitRequest)) {
@@ -521,7 +521,7 @@ final class TransactionTest {
           : reply(CommitResponse.newBuilder().setError(abort).build());
     });
     assertThat(writing(CONFIG.withTwoPhaseCommit(), "a").commit())
-        .isInstanceOf(CommitOutcome.Unknown.class);
+        .isInstanceOf(CommitOutcome.Undetermined.class);
     assertThat(cluster.requests(BatchRollbackRequest.class)).isEmpty();
   }
 }

@@ -136,8 +136,8 @@ final class BackupLocks implements AutoCloseable {
     }
 
     @Override
-    public void later(Runnable task) {
-      cluster.later(task);
+    public void runInBackground(Runnable task) {
+      cluster.runInBackground(task);
     }
   }
 }

@@ -138,12 +138,12 @@ final class InterceptedClient implements TxnCluster {
   }
 
   @Override
-  public void later(Runnable task) {
-    cluster.later(task);
+  public void runInBackground(Runnable task) {
+    cluster.runInBackground(task);
   }
 
   @Override
-  public void later(Duration delay, Runnable task) {
-    cluster.later(delay, task);
+  public void schedule(Duration delay, Runnable task) {
+    cluster.schedule(delay, task);
   }
 }

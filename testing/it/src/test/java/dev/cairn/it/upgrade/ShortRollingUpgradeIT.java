@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.cairn.base.format.FormatLevel;
-import dev.cairn.client.internal.WriteFenceException;
-import dev.cairn.client.internal.WriteFences;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.RealCluster;
+import dev.cairn.tools.fence.WriteFenceException;
+import dev.cairn.tools.fence.WriteFences;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;

@@ -73,7 +73,7 @@ public final class Terminal {
             switch (transaction.commit()) {
               case CommitOutcome.Committed _ -> AttemptOutcome.COMMITTED;
               case CommitOutcome.RolledBack _ -> AttemptOutcome.CONFLICT;
-              case CommitOutcome.Unknown _ -> AttemptOutcome.UNKNOWN;
+              case CommitOutcome.Undetermined _ -> AttemptOutcome.UNKNOWN;
             };
       };
     } finally {

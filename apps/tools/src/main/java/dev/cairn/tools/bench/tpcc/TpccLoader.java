@@ -132,7 +132,7 @@ public final class TpccLoader {
             return;
           }
           case CommitOutcome.RolledBack(var reason) -> why = reason;
-          case CommitOutcome.Unknown(var reason) -> why = reason;
+          case CommitOutcome.Undetermined(var reason) -> why = reason;
         }
       } catch (CairnException e) {
         why = String.valueOf(e.getMessage());

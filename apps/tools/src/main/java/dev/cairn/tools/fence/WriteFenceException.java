@@ -1,4 +1,4 @@
-package dev.cairn.client.internal;
+package dev.cairn.tools.fence;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;

@@ -1,4 +1,4 @@
-package dev.cairn.embedded;
+package dev.cairn.cli.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
@@ -11,11 +11,13 @@ import dev.cairn.client.ConditionalWrite;
 import dev.cairn.client.Range;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.client.internal.WriteFence;
-import dev.cairn.client.internal.WriteFence.Reason;
-import dev.cairn.client.internal.WriteFenceException;
-import dev.cairn.client.internal.WriteFences;
 import dev.cairn.client.routing.KeyCodec;
+import dev.cairn.embedded.CairnCluster;
+import dev.cairn.embedded.EmbeddedCluster;
+import dev.cairn.tools.fence.WriteFence;
+import dev.cairn.tools.fence.WriteFence.Reason;
+import dev.cairn.tools.fence.WriteFenceException;
+import dev.cairn.tools.fence.WriteFences;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.StatusException;

@@ -1,4 +1,4 @@
-package dev.cairn.client.internal;
+package dev.cairn.tools.fence;
 
 import com.google.protobuf.ByteString;
 import kvproto.cairnpb.FenceInfo;

@@ -1,12 +1,13 @@
-package dev.cairn.client.internal;
+package dev.cairn.tools.fence;
 
 import static java.util.stream.Collectors.toUnmodifiableSet;
 
 import com.google.common.util.concurrent.ListenableFuture;
-import dev.cairn.client.internal.WriteFenceException.Kind;
+import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.internal.transport.Futures;
 import dev.cairn.rpc.channel.HostPort;
 import dev.cairn.rpc.channel.StatusText;
+import dev.cairn.tools.fence.WriteFenceException.Kind;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;

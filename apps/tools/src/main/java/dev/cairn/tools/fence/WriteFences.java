@@ -1,8 +1,9 @@
-package dev.cairn.client.internal;
+package dev.cairn.tools.fence;
 
 import dev.cairn.base.error.CairnException;
-import dev.cairn.client.internal.WriteFenceException.Kind;
+import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.rpc.placement.PdCall;
+import dev.cairn.tools.fence.WriteFenceException.Kind;
 import io.grpc.Status;
 import java.security.SecureRandom;
 import java.time.Duration;
