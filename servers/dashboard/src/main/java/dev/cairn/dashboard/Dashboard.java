@@ -66,7 +66,9 @@ public final class Dashboard implements PdExtension {
   @Override
   public void addMemberRoutes(ServerBuilder server) {
     server.decoratorUnder(
-        ROOT + "/", new BrowserPolicy(member.membership(), scheme(), member.redactKeys()));
+        ROOT + "/",
+        new BrowserPolicy(
+            member.membership(), scheme(), member.config().security().redactInfoLog()));
     get(server, ROOT, (_, _) -> HttpResponse.ofRedirect(ROOT + "/"));
     get(server, ROOT + "/", (context, _) -> asset(context, "index.html"));
     get(
@@ -87,7 +89,7 @@ public final class Dashboard implements PdExtension {
         new LeaderState(
             core.oracle().clock(),
             core.driver(),
-            member.health(),
+            member.config().healthCheck(),
             core.members()::isAlive,
             new Keyspaces(core.driver(), core.gc().keyspaces()),
             core.gc(),
@@ -142,7 +144,8 @@ public final class Dashboard implements PdExtension {
   private HttpResponse answer(
       ServiceRequestContext context, DashboardView view, LeaderState leader) {
     boolean redacted =
-        member.redactKeys() || context.request().headers().contains(BrowserPolicy.REDACT_HEADER);
+        member.config().security().redactInfoLog()
+            || context.request().headers().contains(BrowserPolicy.REDACT_HEADER);
     var request = new ViewRequest(context.queryParams(), redacted);
     try {
       return JsonResponses.ok(meta(redacted, leader), view.answer(request));

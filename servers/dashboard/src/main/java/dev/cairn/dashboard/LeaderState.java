@@ -3,7 +3,7 @@ package dev.cairn.dashboard;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.cairn.base.env.Clock;
 import dev.cairn.pd.api.grpc.PeerLogReader;
-import dev.cairn.pd.health.HealthConfig;
+import dev.cairn.pd.config.HealthConfig;
 import dev.cairn.pd.metadata.member.Member;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.service.logbackup.LogBackupTasks;

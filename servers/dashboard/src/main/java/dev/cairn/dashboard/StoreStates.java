@@ -2,7 +2,8 @@ package dev.cairn.dashboard;
 
 import dev.cairn.pd.cluster.RegionsInfo;
 import dev.cairn.pd.cluster.StoreInfo;
-import dev.cairn.pd.health.HealthConfig;
+import dev.cairn.pd.cluster.StoresInfo;
+import dev.cairn.pd.config.HealthConfig;
 import dev.cairn.pd.health.StoreHealthStatus;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.schedule.driver.SchedulingCoordinator;
@@ -49,7 +50,7 @@ final class StoreStates {
   StoreStates(PlacementDriver driver, HealthConfig health, StoreActivities activities) {
     this.activities = activities;
     this.driver = driver;
-    this.silenceMillisMax = health.silenceMax().toMillis();
+    this.silenceMillisMax = StoresInfo.silenceMax(health).toMillis();
   }
 
   /// All stores including tombstones, ordered by id.

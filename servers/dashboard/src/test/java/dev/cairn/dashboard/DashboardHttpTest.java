@@ -3,8 +3,8 @@ package dev.cairn.dashboard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.env.SystemEnv;
-import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdServer;
+import dev.cairn.pd.config.PdConfig;
 import dev.cairn.pd.metadata.member.Member;
 import java.nio.file.Path;
 import java.util.List;

@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.cairn.pd.LocalMembers;
-import dev.cairn.pd.PdSettings;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,7 +64,9 @@ final class DashboardMembersTest {
       var first = LocalMembers.Urls.free();
       members.start(members.config("a", first, "", ""));
       members.start(
-          members.config("b", LocalMembers.Urls.free(), "", first.client()).withRedactKeys(true));
+          members
+              .config("b", LocalMembers.Urls.free(), "", first.client())
+              .with("security.redact-info-log", "true"));
       members.awaitMembers("a", "b");
 
       var forwarded = client(members, "b").view("overview").path("meta");
@@ -75,29 +75,6 @@ final class DashboardMembersTest {
       assertThat(client(members, "b").error("regions?q=k", 400)).contains("redacted");
       assertThat(client(members, "a").view("overview").at("/meta/redacted").asBoolean()).isFalse();
     }
-  }
-
-  @Test
-  void redactInfoLogRedactsKeysInTheDashboard() {
-    var defaults = PdSettings.defaults();
-    var redacting =
-        new PdSettings(
-            defaults.name(),
-            defaults.dataDir(),
-            defaults.clientUrls(),
-            "",
-            "",
-            "",
-            "",
-            "",
-            defaults.tsoSaveInterval(),
-            defaults.replication(),
-            defaults.schedule(),
-            defaults.healthCheck(),
-            defaults.log(),
-            new PdSettings.Security("", "", "", List.of(), /* redactInfoLog= */ true));
-    assertThat(defaults.toConfig().redactKeys()).isFalse();
-    assertThat(redacting.toConfig().withName("other").withAuditLogPath("").redactKeys()).isTrue();
   }
 
   private static DashboardClient client(LocalMembers members, String name) {

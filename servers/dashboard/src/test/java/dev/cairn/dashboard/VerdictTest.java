@@ -14,7 +14,7 @@ import dev.cairn.pd.api.tls.PdTls;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreLoad;
 import dev.cairn.pd.cluster.StoreMeta;
-import dev.cairn.pd.health.HealthConfig;
+import dev.cairn.pd.config.HealthConfig;
 import dev.cairn.pd.schedule.rule.PlacementRule;
 import dev.cairn.pd.schedule.scheduler.SchedulerType;
 import dev.cairn.pd.service.backupschedule.ScheduleStatus;

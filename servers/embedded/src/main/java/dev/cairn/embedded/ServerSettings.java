@@ -6,9 +6,8 @@ import dev.cairn.base.config.ConfigDialect;
 import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.client.ApiVersion;
-import dev.cairn.pd.PdConfig;
-import dev.cairn.pd.PdDialect;
-import dev.cairn.pd.PdSettings;
+import dev.cairn.pd.config.PdConfig;
+import dev.cairn.pd.config.PdDialect;
 import dev.cairn.server.config.StoreServerConfig;
 import dev.cairn.server.config.TikvDialect;
 import dev.cairn.server.memory.MemoryPlan;
@@ -21,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /// The configuration of an embedded cluster's servers: defaults for tests, then the user's
 /// settings, then the addresses and directories.
-record ServerSettings(int stores, ApiVersion apiVersion, StoreServerConfig store, PdSettings pd) {
+record ServerSettings(int stores, ApiVersion apiVersion, StoreServerConfig store, PdConfig pd) {
   static final String HOST = "127.0.0.1:";
 
   private static final long HEAP_BYTES_MAX = 512L << 20;
@@ -103,7 +102,7 @@ record ServerSettings(int stores, ApiVersion apiVersion, StoreServerConfig store
         stores,
         apiVersion,
         bind("store", TikvDialect.INSTANCE, StoreServerConfig.DEFAULT, storeValues),
-        bind("PD", PdDialect.INSTANCE, PdSettings.defaults(), pdValues));
+        bind("PD", PdDialect.INSTANCE, PdConfig.defaults(), pdValues));
   }
 
   private static void checkNotReserved(
@@ -142,12 +141,7 @@ record ServerSettings(int stores, ApiVersion apiVersion, StoreServerConfig store
   }
 
   PdConfig pdConfig(Path dataDir) {
-    return bind(
-            "PD",
-            PdDialect.INSTANCE,
-            pd,
-            Map.of("data-dir", dataDir.toString(), "client-urls", "http://" + HOST + 0))
-        .toConfig();
+    return pd.with("data-dir", dataDir.toString()).with("client-urls", "http://" + HOST + 0);
   }
 
   StoreSettings storeSettings(Path dataDir, String pdAddress, String advertisedAddress) {

@@ -11,8 +11,8 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.CairnClient;
 import dev.cairn.net.port.FreePorts;
-import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdServer;
+import dev.cairn.pd.config.PdConfig;
 import dev.cairn.rpc.channel.EventLoops;
 import dev.cairn.server.StoreServer;
 import dev.cairn.server.config.StoreServerConfig;
@@ -47,7 +47,10 @@ final class MixedSettingsTest {
   MixedSettingsTest(@TempDir Path dir) {
     this.dir = dir;
     pd =
-        PdServer.start(env, PdConfig.of(dir.resolve("pd"), FreePorts.nextUrl()).withMaxReplicas(1));
+        PdServer.start(
+            env,
+            PdConfig.of(dir.resolve("pd"), FreePorts.nextUrl())
+                .with("replication.max-replicas", "1"));
   }
 
   @AfterEach

@@ -27,7 +27,7 @@ record LeaderTasks(
     term.every(TICK, () -> MemberRevocations.merge(dependencies.revocations(), core.meta()));
     term.every(TICK, dependencies.shed()::sample);
     term.every(TICK, this::tick);
-    term.every(dependencies.config().health().interval(), this::probeStores);
+    term.every(dependencies.config().healthCheck().interval(), this::probeStores);
     term.every(FAST_TICK, () -> heartbeats.send(core.driver().continueScheduling()));
     term.every(TICK, this::tickFormats);
     term.every(TSO_TICK, core.oracle()::updateBoundIfNeeded);
@@ -50,7 +50,7 @@ record LeaderTasks(
 
   private void probeStores() {
     var driver = core.driver();
-    var config = dependencies.config().health();
+    var config = dependencies.config().healthCheck();
     var stores = driver.healthCheckTargets();
     core.probes()
         .probe(
@@ -73,7 +73,7 @@ record LeaderTasks(
         .probe(
             store,
             address,
-            dependencies.config().health().timeout(),
+            dependencies.config().healthCheck().timeout(),
             format -> driver.reportSettings(store, new StoreSettings(format, 0)));
   }
 }

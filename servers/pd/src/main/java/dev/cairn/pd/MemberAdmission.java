@@ -8,6 +8,7 @@ import dev.cairn.engine.Engine;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.pd.api.grpc.PeerConnections;
 import dev.cairn.pd.api.tls.PdTls;
+import dev.cairn.pd.config.PdConfig;
 import dev.cairn.pd.metadata.kv.EngineView;
 import dev.cairn.pd.metadata.member.Membership;
 import dev.cairn.pd.metadata.member.PeerHints;
@@ -52,11 +53,11 @@ final class MemberAdmission implements AutoCloseable {
     this.identity = stored;
     this.membership = new Membership(new EngineView(engine), stored.self(), () -> 0);
     this.forced = new ForcedCluster(env, engine, raftLog);
-    var peers = config.peers();
-    this.forcing = peers.forceNewCluster() && !forced.isApplied();
+    var peers = new PdPeers(config);
+    this.forcing = config.forceNewCluster() && !forced.isApplied();
     boolean alone = forcing || membership.allMembers().size() == 1;
-    var listen = alone && peers.url().isEmpty() ? null : peers.listenUrl();
-    this.hints = peers.hints(config.name(), membership.self());
+    var listen = alone && config.peerUrls().isEmpty() ? null : peers.listenUrl();
+    this.hints = peers.hints(membership.self());
     this.links = new PeerConnections(env, membership, () -> identity.group(), hints, tls, listen);
     if (raftLog.hardState(stored.group()).term() <= RaftConfig.INITIAL_TERM
         && membership.voters().contains(membership.self())) {
@@ -79,16 +80,17 @@ final class MemberAdmission implements AutoCloseable {
   /// that two starting processes see each other, and before the client port does. Throws
   /// [CairnException]: CONFIG_INVALID, DATA_DIR_FOREIGN, MEMBER_REMOVED.
   MemberIdentity admit() {
-    config.peers().mismatches(membership.allMembers()).forEach(log::warn);
+    new PdPeers(config).mismatches(membership.allMembers()).forEach(log::warn);
     survey();
     if (forcing || membership.allMembers().size() == 1) {
       checkClientAddress();
     }
     if (forcing) {
       force();
-    } else if (config.peers().forceNewCluster()) {
+    } else if (config.forceNewCluster()) {
       log.warn(
-          "--force-new-cluster was already applied and has no effect; remove it. To apply it again, first start this member once without it");
+          "--force-new-cluster was already applied and has no effect; remove it. To apply it again,"
+              + " first start this member once without it");
     } else {
       forced.reset();
     }
@@ -123,13 +125,16 @@ final class MemberAdmission implements AutoCloseable {
           "--force-new-cluster is refused because other members are running (%s): remove the flag, or, if the majority is lost for good, stop them first"
               .formatted(running));
     }
-    var peers = config.peers();
-    var urls = peers.url().isEmpty() ? List.<String>of() : List.of(peers.advertisedPeerUrl());
-    identity = forced.apply(identity, urls, config.tsoWindow());
+    var peers = new PdPeers(config);
+    var urls = config.peerUrls().isEmpty() ? List.<String>of() : List.of(peers.advertisedPeerUrl());
+    identity = forced.apply(identity, urls, config.tsoSaveInterval());
     log.atWarn()
         .addKeyValue("cluster", Long.toUnsignedString(membership.clusterId()))
         .log(
-            "forced a new cluster with only this member; changes that it had not received are lost, so watches and standbys fail. A log backup has ended; without a backup schedule, start a new one and take a full backup. Remove --force-new-cluster, and add members with --join");
+            "forced a new cluster with only this member; changes that it had not received are lost,"
+                + " so watches and standbys fail. A log backup has ended; without a backup"
+                + " schedule, start a new one and take a full backup. Remove --force-new-cluster,"
+                + " and add members with --join");
   }
 
   /// Keeps locating the members, and fails the process if it is refused later.

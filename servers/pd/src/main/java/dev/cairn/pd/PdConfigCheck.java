@@ -3,37 +3,70 @@ package dev.cairn.pd;
 import dev.cairn.base.env.Disk;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.pd.config.PdConfig;
 import dev.cairn.rpc.channel.HostPort;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Checks a member's URLs as its start would, without opening anything.
+/// Checks a member's configuration as its start would, without opening anything.
 public final class PdConfigCheck {
   private PdConfigCheck() {}
 
   /// Throws [CairnException] with CONFIG_INVALID.
   public static void check(PdConfig config, Disk disk) {
-    var listen = ClientUrl.parse("--client-urls", config.clientUrl());
-    if (!config.advertiseClientUrl().isEmpty()) {
-      var _ = ClientUrl.parse("--advertise-client-urls", config.advertiseClientUrl());
-    } else if (listen.isWildcard()) {
+    checkAgreement(config);
+    var _ = advertisedUrl(config);
+    checkPeers(config, disk);
+    config.security().encryption().check();
+  }
+
+  /// Checks the keys that depend on each other.
+  public static void checkAgreement(PdConfig config) {
+    var scheme = config.security().tls().forServer().isOn() ? "https://" : "http://";
+    requireScheme("--client-urls", config.clientUrls(), scheme);
+    requireScheme("--advertise-client-urls", config.advertiseClientUrls(), scheme);
+    requireScheme("--peer-urls", config.peerUrls(), scheme);
+    requireScheme("--advertise-peer-urls", config.advertisePeerUrls(), scheme);
+    if (!config.initialCluster().isBlank() && !config.join().isBlank()) {
+      throw new CairnException(
+          ErrorCode.CONFIG_INVALID,
+          "--initial-cluster and --join are mutually exclusive: the first creates a cluster, the"
+              + " second joins one");
+    }
+  }
+
+  private static void requireScheme(String flag, String url, String scheme) {
+    if (!url.isEmpty() && !url.startsWith(scheme)) {
+      throw new CairnException(
+          ErrorCode.CONFIG_INVALID,
+          "%s '%s' must be one address of the form %shost:port; use https if and only if TLS certificates are configured"
+              .formatted(flag, url, scheme));
+    }
+  }
+
+  /// The client URL to advertise. Its port is 0 if the listen port is.
+  static ClientUrl advertisedUrl(PdConfig config) {
+    var listen = ClientUrl.parse("--client-urls", config.clientUrls());
+    if (!config.advertiseClientUrls().isEmpty()) {
+      return ClientUrl.parse("--advertise-client-urls", config.advertiseClientUrls());
+    }
+    if (listen.isWildcard()) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
           "--client-urls is a wildcard address (%s): set --advertise-client-urls to a URL that clients can reach"
               .formatted(listen));
     }
-    checkPeers(config, disk);
-    config.extension().security().encryption().check();
+    return listen;
   }
 
   /// The hosts that the member's certificate must list.
   public static List<String> advertisedHosts(PdConfig config) {
     var client =
-        config.advertiseClientUrl().isEmpty() ? config.clientUrl() : config.advertiseClientUrl();
-    var peers = config.peers();
-    var peer = peers.advertiseUrl().isEmpty() ? peers.url() : peers.advertiseUrl();
+        config.advertiseClientUrls().isEmpty() ? config.clientUrls() : config.advertiseClientUrls();
+    var peer =
+        config.advertisePeerUrls().isEmpty() ? config.peerUrls() : config.advertisePeerUrls();
     return Stream.of(client, peer)
         .filter(url -> !url.isEmpty())
         .map(url -> ClientUrl.parse("an advertised URL", url))
@@ -45,7 +78,7 @@ public final class PdConfigCheck {
   /// The addresses on which the member listens, by their settings.
   public static Map<String, HostPort> listenAddresses(PdConfig config) {
     var addresses = new TreeMap<String, HostPort>();
-    Map.of("client-urls", config.clientUrl(), "peer-urls", config.peers().url())
+    Map.of("client-urls", config.clientUrls(), "peer-urls", config.peerUrls())
         .forEach((setting, text) -> {
           if (!text.isEmpty()) {
             var url = ClientUrl.parse("--" + setting, text);
@@ -63,15 +96,15 @@ public final class PdConfigCheck {
   }
 
   private static void checkPeers(PdConfig config, Disk disk) {
-    var peers = config.peers();
+    var peers = new PdPeers(config);
     // An existing data directory has the members, and takes precedence.
     boolean isNew = !disk.exists(config.dataDir());
-    if (isNew && peers.forceNewCluster()) {
+    if (isNew && config.forceNewCluster()) {
       throw nothingToForce(config);
     }
     boolean hasOthers = !peers.joinUrls().isEmpty();
     if (!hasOthers) {
-      var names = peers.initialMembers(config.name()).peerUrls().keySet();
+      var names = peers.initialMembers().peerUrls().keySet();
       if (isNew && !names.contains(config.name())) {
         throw new CairnException(
             ErrorCode.CONFIG_INVALID,
@@ -80,10 +113,10 @@ public final class PdConfigCheck {
       }
       hasOthers = names.size() > 1;
     }
-    if (!peers.url().isEmpty() || (isNew && hasOthers)) {
+    if (!config.peerUrls().isEmpty() || (isNew && hasOthers)) {
       var _ = peers.listenUrl();
     }
-    if (!peers.advertiseUrl().isEmpty() || (isNew && !peers.url().isEmpty())) {
+    if (!config.advertisePeerUrls().isEmpty() || (isNew && !config.peerUrls().isEmpty())) {
       var _ = peers.advertisedPeerUrl();
     }
   }

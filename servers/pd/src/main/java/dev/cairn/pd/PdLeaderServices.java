@@ -10,6 +10,7 @@ import dev.cairn.pd.api.grpc.MemberInfoFetcher;
 import dev.cairn.pd.api.grpc.PdService;
 import dev.cairn.pd.api.grpc.StoreHealthProber;
 import dev.cairn.pd.api.http.RecoveryRoutes;
+import dev.cairn.pd.config.PdConfig;
 import dev.cairn.pd.extension.CurrentTerm;
 import dev.cairn.pd.extension.PdExtension;
 import dev.cairn.pd.metadata.kv.MetaBatch;

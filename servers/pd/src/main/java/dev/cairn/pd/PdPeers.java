@@ -2,6 +2,7 @@ package dev.cairn.pd;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.pd.config.PdConfig;
 import dev.cairn.pd.metadata.member.Member;
 import dev.cairn.pd.metadata.member.PeerHints;
 import dev.cairn.pd.metadata.raft.InitialCluster;
@@ -14,50 +15,27 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The settings by which PD members find each other. All are empty for a standalone PD.
-///
-/// @param url the listen URL for other members, `http://host:port`; flag `--peer-urls`
-/// @param advertiseUrl the URL advertised to other members, if different; flag
-///   `--advertise-peer-urls`
-/// @param initialCluster the initial members including this one, `name=http://host:port,...`; flag
-///   `--initial-cluster`
-/// @param join client URLs of a running cluster to join, `http://host:port,...`; flag `--join`
-/// @param forceNewCluster whether to continue the stored cluster with only this member; flag
-///   `--force-new-cluster`
-public record PdPeers(
-    String url, String advertiseUrl, String initialCluster, String join, boolean forceNewCluster) {
-  /// A standalone PD.
-  public static final PdPeers NONE = new PdPeers("", "", "", "");
-
-  public PdPeers {
-    require(
-        initialCluster.isBlank() || join.isBlank(),
-        "--initial-cluster and --join are mutually exclusive: the first creates a cluster, the second joins one");
-  }
-
-  /// Without `--force-new-cluster`.
-  public PdPeers(String url, String advertiseUrl, String initialCluster, String join) {
-    this(url, advertiseUrl, initialCluster, join, false);
-  }
-
+/// Parses the keys by which PD members find each other. All are empty for a standalone PD.
+record PdPeers(PdConfig config) {
   /// Parses the initial members. Throws [CairnException]: CONFIG_INVALID.
-  InitialCluster initialMembers(String name) {
+  InitialCluster initialMembers() {
+    var name = config.name();
     var urls = listedUrls();
     if (urls.isEmpty()) {
-      urls.put(name, url.isEmpty() ? "" : advertisedPeerUrl());
+      urls.put(name, config.peerUrls().isEmpty() ? "" : advertisedPeerUrl());
     }
     return new InitialCluster(name, urls);
   }
 
   private SortedMap<String, String> listedUrls() {
     var urls = new TreeMap<String, String>();
-    for (var entry : initialCluster.split(",", -1)) {
+    for (var entry : config.initialCluster().split(",", -1)) {
       if (!entry.isBlank()) {
         int equals = entry.indexOf('=');
         require(
             equals > 0,
             "--initial-cluster '"
-                + initialCluster
+                + config.initialCluster()
                 + "' must have the form pd1=http://host:port,pd2=...");
         var member = entry.substring(0, equals).strip();
         var address = ClientUrl.parse("--initial-cluster", entry.substring(equals + 1).strip());
@@ -69,17 +47,17 @@ public record PdPeers(
     return urls;
   }
 
-  /// The addresses that the flags suggest to the member `name`, whose record is `stored`.
-  PeerHints hints(String name, Member stored) {
+  /// The addresses that the flags suggest to this member, whose record is `stored`.
+  PeerHints hints(Member stored) {
     var listed = listedUrls();
     var own = new LinkedHashSet<String>();
-    if (!url.isEmpty() && !advertiseUrl.isEmpty()) {
+    if (!config.peerUrls().isEmpty() && !config.advertisePeerUrls().isEmpty()) {
       own.add(address(advertisedPeerUrl()));
-    } else if (!url.isEmpty()) {
+    } else if (!config.peerUrls().isEmpty()) {
       // The listen address comes last, as other members may not be able to reach it.
-      Optional.ofNullable(listed.get(name)).map(PdPeers::address).ifPresent(own::add);
+      Optional.ofNullable(listed.get(config.name())).map(PdPeers::address).ifPresent(own::add);
       stored.peerAddress().ifPresent(own::add);
-      var listen = ClientUrl.parse("--peer-urls", url);
+      var listen = ClientUrl.parse("--peer-urls", config.peerUrls());
       if (!listen.isWildcard()) {
         own.add(listen.address());
       }
@@ -115,7 +93,7 @@ public record PdPeers(
 
   /// The `--join` URLs; empty for an initial member. Throws [CairnException]: CONFIG_INVALID.
   List<URI> joinUrls() {
-    return Arrays.stream(join.split(",", -1))
+    return Arrays.stream(config.join().split(",", -1))
         .filter(entry -> !entry.isBlank())
         .map(entry -> URI.create(ClientUrl.parse("--join", entry.strip()).toString()))
         .toList();
@@ -123,15 +101,17 @@ public record PdPeers(
 
   /// The peer listen URL. Throws [CairnException] (CONFIG_INVALID) if it is not set.
   URI listenUrl() {
-    require(!url.isEmpty(), "--peer-urls is required in a PD cluster with several members");
-    return URI.create(ClientUrl.parse("--peer-urls", url).toString());
+    require(
+        !config.peerUrls().isEmpty(),
+        "--peer-urls is required in a PD cluster with several members");
+    return URI.create(ClientUrl.parse("--peer-urls", config.peerUrls()).toString());
   }
 
   /// The advertised peer URL. Throws [CairnException] (CONFIG_INVALID) if there is none.
   String advertisedPeerUrl() {
     var flag = "--advertise-peer-urls";
-    if (!advertiseUrl.isEmpty()) {
-      return ClientUrl.parse(flag, advertiseUrl).toString();
+    if (!config.advertisePeerUrls().isEmpty()) {
+      return ClientUrl.parse(flag, config.advertisePeerUrls()).toString();
     }
     var listen = ClientUrl.parse("--peer-urls", listenUrl().toString());
     require(

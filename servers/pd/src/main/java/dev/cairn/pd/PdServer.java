@@ -45,6 +45,7 @@ import dev.cairn.pd.api.grpc.RpcLatencyMetrics;
 import dev.cairn.pd.api.grpc.StoreHealthProber;
 import dev.cairn.pd.api.http.JoinClient;
 import dev.cairn.pd.api.tls.PdTls;
+import dev.cairn.pd.config.PdConfig;
 import dev.cairn.pd.extension.CurrentTerm;
 import dev.cairn.pd.extension.MemberContext;
 import dev.cairn.pd.extension.PdExtension;
@@ -131,18 +132,16 @@ public final class PdServer implements AutoCloseable {
     return start(env, config, extraRoutes, RaftTimingConfig.DEFAULT);
   }
 
-  /// Not a public API. Starts a PD member with other Raft timing, for tests that must not see an
-  /// election.
+  /// Starts a PD member with other Raft timing, for tests that must not see an election.
   public static PdServer start(
       Env env, PdConfig config, List<StatusRoute> extraRoutes, RaftTimingConfig timing) {
+    PdConfigCheck.checkAgreement(config);
     var resources = new CloseStack();
     boolean started = false;
     try {
       var encryption =
           DataEncryption.load(
-              env,
-              DataDirectory.encryptedPaths(config.dataDir()),
-              config.extension().security().encryption());
+              env, DataDirectory.encryptedPaths(config.dataDir()), config.security().encryption());
       var routes = new ArrayList<>(extraRoutes);
       routes.add(
           StatusRoutes.json(
@@ -171,8 +170,8 @@ public final class PdServer implements AutoCloseable {
       throws IOException {
     var threads = new WatchedLoops(unwatched.loops(), unwatched.clock());
     var env = new Env(unwatched.clock(), unwatched.random(), unwatched.disk(), threads);
-    var listen = ClientUrl.parse("--client-urls", config.clientUrl());
-    var advertised = advertisedUrl(listen, config);
+    var listen = ClientUrl.parse("--client-urls", config.clientUrls());
+    var advertised = PdConfigCheck.advertisedUrl(config);
     var failure = new CompletableFuture<Void>();
     Consumer<Throwable> onFatal = thrown -> onFatalError(failure, thrown);
     var tls = openTls(env, config, onFatal, resources);
@@ -209,7 +208,7 @@ public final class PdServer implements AutoCloseable {
             listenAddress, membership, routes, tls, permissions(extensions), times, env.clock());
     resources.add(port::close);
     var boundUrl = advertised.withBoundPort(port.portNumber());
-    var self = withUrls(membership.self(), boundUrl, config.peers());
+    var self = withUrls(membership.self(), boundUrl, config);
     local.servePeers(self, directory, onFatal);
     var probes = new StoreHealthProber(env, tls.tls());
     resources.add(probes::close);
@@ -279,9 +278,11 @@ public final class PdServer implements AutoCloseable {
 
   private static PdTls openTls(
       Env env, PdConfig config, Consumer<Throwable> onFatal, CloseStack resources) {
-    var tls = Tls.open(config.tls(), env, onFatal);
+    var tls = Tls.open(config.security().tls(), env, onFatal);
     resources.add(tls::close);
-    var access = AccessControl.open(tls, config.rolesPath(), config.auditLogPath(), env, onFatal);
+    var access =
+        AccessControl.open(
+            tls, config.security().rolesPath(), config.security().auditLogPath(), env, onFatal);
     if (access != null) {
       resources.add(access::close);
     }
@@ -308,9 +309,8 @@ public final class PdServer implements AutoCloseable {
         local.revocations(),
         metrics,
         currentTerm,
-        config.health(),
+        config,
         VERSION,
-        config.redactKeys(),
         onFatal);
   }
 
@@ -344,7 +344,7 @@ public final class PdServer implements AutoCloseable {
   }
 
   private static List<String> tlsHosts(PdConfig config) {
-    return config.tls().isOn() ? PdConfigCheck.advertisedHosts(config) : List.of();
+    return config.security().tls().isOn() ? PdConfigCheck.advertisedHosts(config) : List.of();
   }
 
   /// Only logs a problem, because a single member can serve without connecting to anyone.
@@ -414,18 +414,19 @@ public final class PdServer implements AutoCloseable {
     return new LocalStatusRoutes(cheapRoutes, slowRoutes, routeDependencies);
   }
 
-  private static Member withUrls(Member stored, ClientUrl client, PdPeers peers) {
+  private static Member withUrls(Member stored, ClientUrl client, PdConfig config) {
     return stored
         .withClientUrls(List.of(client.toString()))
-        .withPeerUrls(newPeerUrls(stored, peers));
+        .withPeerUrls(newPeerUrls(stored, config));
   }
 
   /// The peer URLs to record for this member, or none to keep the recorded ones. The listen URL
   /// never replaces a recorded URL, as other members may not be able to reach it.
-  private static List<String> newPeerUrls(Member stored, PdPeers peers) {
+  private static List<String> newPeerUrls(Member stored, PdConfig config) {
     boolean shouldUpdate =
-        !peers.advertiseUrl().isEmpty() || (stored.peerUrls().isEmpty() && !peers.url().isEmpty());
-    return shouldUpdate ? List.of(peers.advertisedPeerUrl()) : List.of();
+        !config.advertisePeerUrls().isEmpty()
+            || (stored.peerUrls().isEmpty() && !config.peerUrls().isEmpty());
+    return shouldUpdate ? List.of(new PdPeers(config).advertisedPeerUrl()) : List.of();
   }
 
   /// This member's metadata replica and its connections to the other members.
@@ -490,15 +491,12 @@ public final class PdServer implements AutoCloseable {
       Engine engine,
       RaftLog raftLog,
       DataDirectory directory) {
-    if (config.peers().forceNewCluster() && MemberIdentity.read(engine, config.name()) == null) {
+    if (config.forceNewCluster() && MemberIdentity.read(engine, config.name()) == null) {
       throw PdConfigCheck.nothingToForce(config);
     }
-    var joinUrls = config.peers().joinUrls();
+    var joinUrls = new PdPeers(config).joinUrls();
     if (joinUrls.isEmpty()) {
-      return config
-          .peers()
-          .initialMembers(config.name())
-          .loadOrBootstrap(engine, raftLog, env.disk());
+      return new PdPeers(config).initialMembers().loadOrBootstrap(engine, raftLog, env.disk());
     }
     var call = new JoinClient(joinUrls, tls);
     var stored = MemberIdentity.read(engine, config.name());
@@ -506,16 +504,16 @@ public final class PdServer implements AutoCloseable {
       checkCluster(MetaNumberCodec.read(new EngineView(engine), MetaKeys.CLUSTER_ID, 0), call);
       return stored;
     }
-    var self = ClientUrl.parse("--client-urls", config.clientUrl()).toString();
+    var self = ClientUrl.parse("--client-urls", config.clientUrls()).toString();
     for (var pd : joinUrls) {
-      if (pd.toString().equals(self) || pd.toString().equals(config.advertiseClientUrl())) {
+      if (pd.toString().equals(self) || pd.toString().equals(config.advertiseClientUrls())) {
         throw new CairnException(
             ErrorCode.CONFIG_INVALID,
             "--join lists this member's own URL %s: list only members of the running cluster"
                 .formatted(pd));
       }
     }
-    var accepted = call.join(config.name(), config.peers().advertisedPeerUrl());
+    var accepted = call.join(config.name(), new PdPeers(config).advertisedPeerUrl());
     directory.mark(accepted.required());
     var joinState = accepted.joinState();
     log.atInfo()
@@ -550,23 +548,6 @@ public final class PdServer implements AutoCloseable {
       }
       throw e;
     }
-  }
-
-  private static ClientUrl advertisedUrl(ClientUrl listen, PdConfig config) {
-    var flag = "--advertise-client-urls";
-    if (!config.advertiseClientUrl().isEmpty()) {
-      return ClientUrl.parse(flag, config.advertiseClientUrl());
-    }
-    if (listen.isWildcard()) {
-      throw new CairnException(
-          ErrorCode.CONFIG_INVALID,
-          "--client-urls is a wildcard address ("
-              + listen
-              + "): set "
-              + flag
-              + " to a URL that clients can reach");
-    }
-    return listen;
   }
 
   /// The advertised client address, `host:port`.

@@ -78,7 +78,7 @@ record TermLoader(
   }
 
   private TsoAllocator serveTimestamps(FencedMetaStore meta) {
-    var window = dependencies.config().tsoWindow();
+    var window = dependencies.config().tsoSaveInterval();
     GcHorizon.inheritTime(meta, window);
     var oracle = new TsoAllocator(meta, dependencies.env().clock(), window, meta::hasLease);
     oracle.updateBoundIfNeeded();
@@ -197,7 +197,11 @@ record TermLoader(
     var membership = dependencies.membership();
     var tolerance =
         new FaultToleranceMonitor(
-            clock, driver, dependencies.config().health(), membership, core.members()::isAlive);
+            clock,
+            driver,
+            dependencies.config().healthCheck(),
+            membership,
+            core.members()::isAlive);
     term.publish(FaultToleranceMonitor.class, tolerance);
     var json = new ApiJson(membership, driver, clock, PdServer.VERSION, tolerance);
     var threads = dependencies.threads();

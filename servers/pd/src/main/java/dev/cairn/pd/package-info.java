@@ -7,7 +7,7 @@
 /// - `service`: timestamps, the etcd store, keyspaces, resource groups, GC and log backup state.
 /// - `metadata`: the replicated map in which all of these keep their state, and PD's members.
 /// - `tolerance`: whether the cluster survives the loss of a store, member, host or zone.
-/// - `config`: the settings that can be changed online.
+/// - `config`: the settings, and their online changes.
 /// - `monitoring`: metrics and readiness checks.
 /// - `feature`: the services, routes, tasks and metrics of each feature, behind the interface in
 ///   `extension`. `PdExtensions` lists them.

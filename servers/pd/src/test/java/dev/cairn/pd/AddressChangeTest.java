@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.net.port.FreePorts;
 import dev.cairn.pd.LocalMembers.Urls;
+import dev.cairn.pd.config.PdConfig;
 import dev.cairn.pd.metadata.member.Member;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ final class AddressChangeTest {
   void allMembersMoveThenOneMovesAloneThenTwoSwap() {
     members.startThree();
     long cluster = members.server("a").clusterId();
-    var stale = members.config("a").peers().initialCluster();
+    var stale = members.config("a").initialCluster();
     members.stop("a", "b", "c");
     members.startThree();
 
@@ -97,7 +98,10 @@ final class AddressChangeTest {
     var stored =
         List.of(
             new Member(1, "a", List.of("http://a:1")), new Member(2, "b", List.of("http://b:1")));
-    var peers = new PdPeers("", "", "a=http://a:1,b=http://moved:1,x=http://x:1", "");
+    var peers =
+        new PdPeers(
+            PdConfig.defaults()
+                .with("initial-cluster", "a=http://a:1,b=http://moved:1,x=http://x:1"));
     assertThat(peers.mismatches(stored))
         .satisfiesExactly(
             moved -> assertThat(moved).contains("'b' at http://moved:1", "http://b:1"),

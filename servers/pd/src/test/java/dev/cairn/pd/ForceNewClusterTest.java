@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.pd.LocalMembers.Urls;
+import dev.cairn.pd.config.PdConfig;
 import java.nio.file.Path;
 import java.util.List;
 import kvproto.etcdserverpb.KVGrpc;
@@ -30,8 +31,7 @@ final class ForceNewClusterTest {
   }
 
   private static PdConfig forcing(PdConfig config) {
-    var peers = config.peers();
-    return config.withPeers(new PdPeers(peers.url(), "", peers.initialCluster(), "", true));
+    return config.with("join", "").with("force-new-cluster", "true");
   }
 
   private record Counters(long id, long physicalTime, long revision) {}

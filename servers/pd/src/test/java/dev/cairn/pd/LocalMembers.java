@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.net.port.FreePorts;
+import dev.cairn.pd.config.PdConfig;
 import dev.cairn.rpc.channel.ChannelPool;
 import dev.cairn.rpc.channel.EventLoops;
 import io.grpc.Channel;
@@ -50,8 +51,10 @@ public final class LocalMembers implements AutoCloseable {
 
   public PdConfig config(String name, Urls urls, String initialCluster, String join) {
     return PdConfig.of(dir.resolve(name), urls.client())
-        .withName(name)
-        .withPeers(new PdPeers(urls.peer(), "", initialCluster, join));
+        .with("name", name)
+        .with("peer-urls", urls.peer())
+        .with("initial-cluster", initialCluster)
+        .with("join", join);
   }
 
   /// The flags of the member's last start.
@@ -60,7 +63,7 @@ public final class LocalMembers implements AutoCloseable {
   }
 
   public Urls urls(String name) {
-    return new Urls(config(name).clientUrl(), config(name).peers().url());
+    return new Urls(config(name).clientUrls(), config(name).peerUrls());
   }
 
   public PdServer start(PdConfig config) {
@@ -101,15 +104,15 @@ public final class LocalMembers implements AutoCloseable {
       }
     }
     var urls = Urls.free();
-    var peers = config(name).peers();
+    var original = config(name);
     return PdConfig.of(to, urls.client())
-        .withName(name)
-        .withPeers(
-            new PdPeers(peers.url().isEmpty() ? "" : urls.peer(), "", peers.initialCluster(), ""));
+        .with("name", name)
+        .with("peer-urls", original.peerUrls().isEmpty() ? "" : urls.peer())
+        .with("initial-cluster", original.initialCluster());
   }
 
   Channel channel(String name) {
-    var address = URI.create(config(name).clientUrl()).getAuthority();
+    var address = URI.create(config(name).clientUrls()).getAuthority();
     channels.retryNow(address);
     return channels.channel(address);
   }

@@ -11,6 +11,7 @@ import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.port.FreePorts;
+import dev.cairn.pd.config.PdConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -53,7 +54,7 @@ final class MembershipChangeTest {
   }
 
   private PdConfig config(String name) {
-    return PdConfig.of(dir.resolve(name), FreePorts.nextUrl()).withName(name);
+    return PdConfig.of(dir.resolve(name), FreePorts.nextUrl()).with("name", name);
   }
 
   private PdServer start(String name, PdConfig config) {
@@ -72,23 +73,23 @@ final class MembershipChangeTest {
   }
 
   private PdServer bootstrap(String name) {
-    return start(name, config(name).withPeers(new PdPeers(FreePorts.nextUrl(), "", "", "")));
+    return start(name, config(name).with("peer-urls", FreePorts.nextUrl()));
   }
 
-  private static PdPeers joining(String pds) {
-    return new PdPeers(FreePorts.nextUrl(), "", "", pds);
+  private static PdConfig joining(PdConfig config, String pds) {
+    return config.with("peer-urls", FreePorts.nextUrl()).with("join", pds);
   }
 
   private PdServer join(String name, String... others) {
     var pds = new ArrayList<String>();
     for (var other : others) {
-      pds.add(configOf(other).clientUrl());
+      pds.add(configOf(other).clientUrls());
     }
-    return start(name, config(name).withPeers(joining(String.join(",", pds))));
+    return start(name, joining(config(name), String.join(",", pds)));
   }
 
   private JsonNode send(String method, String pd, String path, String body) {
-    var uri = URI.create(configOf(pd).clientUrl() + "/pd/api/v1" + path);
+    var uri = URI.create(configOf(pd).clientUrls() + "/pd/api/v1" + path);
     var request = HttpRequest.newBuilder(uri).method(method, BodyPublishers.ofString(body)).build();
     try {
       return JSON.readTree(web.send(request, BodyHandlers.ofString()).body());
@@ -206,17 +207,17 @@ final class MembershipChangeTest {
   void rejectedJoinReportsTheReason() {
     bootstrap("a");
     var taken = configOf("a");
-    var another = config("x").withName("a").withPeers(joining(taken.clientUrl()));
+    var another = joining(config("x").with("name", "a"), taken.clientUrls());
     assertThatThrownBy(() -> PdServer.start(env, another))
         .hasMessageContaining(
-            "PD 'a' cannot join: PD 'a' at " + taken.peers().url() + " is already a member");
+            "PD 'a' cannot join: PD 'a' at " + taken.peerUrls() + " is already a member");
     var itself = config("y");
-    assertThatThrownBy(() -> PdServer.start(env, itself.withPeers(joining(itself.clientUrl()))))
+    assertThatThrownBy(() -> PdServer.start(env, joining(itself, itself.clientUrls())))
         .hasMessageContaining("--join lists this member's own URL");
 
     bootstrap("elsewhere");
     close("elsewhere");
-    var stray = configOf("elsewhere").withPeers(joining(taken.clientUrl()));
+    var stray = joining(configOf("elsewhere"), taken.clientUrls());
     assertThatThrownBy(() -> PdServer.start(env, stray))
         .hasMessageContaining("but --join points to cluster");
     assertThat(voters("a")).containsExactly("a");

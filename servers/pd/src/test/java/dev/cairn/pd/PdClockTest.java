@@ -7,6 +7,7 @@ import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.testing.OffsetClock;
 import dev.cairn.net.port.FreePorts;
+import dev.cairn.pd.config.PdConfig;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -7,6 +7,7 @@ import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.testing.BlockableLoops;
 import dev.cairn.net.port.FreePorts;
+import dev.cairn.pd.config.PdConfig;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -40,16 +41,16 @@ final class PdReadinessTest {
   PdReadinessTest(@TempDir Path dir) throws IOException {
     var system = SystemEnv.create();
     var founder =
-        PdConfig.of(dir.resolve("a"), FreePorts.nextUrl())
-            .withPeers(new PdPeers(FreePorts.nextUrl(), "", "", ""));
-    first = PdServer.start(system, founder.withName("a"));
+        PdConfig.of(dir.resolve("a"), FreePorts.nextUrl()).with("peer-urls", FreePorts.nextUrl());
+    first = PdServer.start(system, founder.with("name", "a"));
     var joining =
         PdConfig.of(dir.resolve("b"), FreePorts.nextUrl())
-            .withPeers(new PdPeers(FreePorts.nextUrl(), "", "", founder.clientUrl()));
+            .with("peer-urls", FreePorts.nextUrl())
+            .with("join", founder.clientUrls());
     second =
         PdServer.start(
             new Env(system.clock(), system.random(), system.disk(), threads),
-            joining.withName("b"));
+            joining.with("name", "b"));
     awaitStatus("/ready?level=full", 200);
   }
 

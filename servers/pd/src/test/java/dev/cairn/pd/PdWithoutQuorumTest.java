@@ -3,6 +3,7 @@ package dev.cairn.pd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.pd.config.PdConfig;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -22,7 +23,8 @@ final class PdWithoutQuorumTest {
     var founders = "pd=http://127.0.0.1:0,b=http://127.0.0.1:1,c=http://127.0.0.1:2";
     var config =
         PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0")
-            .withPeers(new PdPeers("http://127.0.0.1:0", "", founders, ""));
+            .with("peer-urls", "http://127.0.0.1:0")
+            .with("initial-cluster", founders);
     try (var pd = PdServer.start(SystemEnv.create(), config);
         var web = HttpClient.newHttpClient()) {
       assertThat(get(web, pd, "/pd/ping").statusCode()).isEqualTo(200);

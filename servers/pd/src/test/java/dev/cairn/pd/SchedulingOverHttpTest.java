@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.pd.config.PdConfig;
 import io.grpc.ManagedChannelBuilder;
 import java.io.IOException;
 import java.net.URI;

@@ -3,6 +3,7 @@ package dev.cairn.pd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.pd.config.PdConfig;
 import io.grpc.StatusException;
 import io.grpc.netty.NettyChannelBuilder;
 import java.nio.file.Path;

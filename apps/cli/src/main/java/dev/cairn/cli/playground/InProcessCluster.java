@@ -19,7 +19,7 @@ final class InProcessCluster implements PlaygroundCluster {
 
   @Override
   public void startPd() {
-    servers.startPd(plan.pd().toConfig(), List.of(LogLevelRoute.of(false)));
+    servers.startPd(plan.pd(), List.of(LogLevelRoute.of(false)));
   }
 
   @Override

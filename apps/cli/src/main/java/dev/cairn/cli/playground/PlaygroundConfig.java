@@ -8,8 +8,9 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.server.ConfigSourceBuilder;
 import dev.cairn.cli.server.ListenAddresses;
 import dev.cairn.net.access.PlaintextCheck;
-import dev.cairn.pd.PdDialect;
-import dev.cairn.pd.PdSettings;
+import dev.cairn.pd.PdConfigCheck;
+import dev.cairn.pd.config.PdConfig;
+import dev.cairn.pd.config.PdDialect;
 import dev.cairn.rpc.channel.HostPort;
 import dev.cairn.server.config.StoreServerConfig;
 import dev.cairn.server.config.TikvDialect;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 record PlaygroundConfig(
     Path dir,
     String pdAddress,
-    PdSettings pd,
+    PdConfig pd,
     List<StoreServerConfig> stores,
     List<String> withoutEffect) {
 
@@ -83,7 +84,7 @@ record PlaygroundConfig(
     var withoutEffect = new TreeSet<String>();
     var pd =
         PdDialect.INSTANCE.bind(
-            PdSettings.defaults(), withoutEffect, sources(files.pd, "--pd.config", pdFlags));
+            PdConfig.defaults(), withoutEffect, sources(files.pd, "--pd.config", pdFlags));
     var configs = new ArrayList<StoreServerConfig>();
     for (int n = 0; n < stores; n++) {
       var flags =
@@ -117,7 +118,8 @@ record PlaygroundConfig(
           "the playground does not support TLS: remove the certificates from --pd.config and"
               + " --kv.config, or use 'cairn cluster deploy'");
     }
-    ListenAddresses.check(pd.toConfig(), PLAINTEXT_CHECK);
+    PdConfigCheck.checkAgreement(pd);
+    ListenAddresses.check(pd, PLAINTEXT_CHECK);
     ListenAddresses.check(configs.getFirst(), PLAINTEXT_CHECK);
     return new PlaygroundConfig(
         dir, pdAddress, pd, List.copyOf(configs), List.copyOf(withoutEffect));

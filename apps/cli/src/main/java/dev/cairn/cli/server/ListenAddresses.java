@@ -1,8 +1,8 @@
 package dev.cairn.cli.server;
 
 import dev.cairn.net.access.PlaintextCheck;
-import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdConfigCheck;
+import dev.cairn.pd.config.PdConfig;
 import dev.cairn.rpc.channel.HostPort;
 import dev.cairn.server.config.StoreServerConfig;
 
@@ -29,7 +29,7 @@ public final class ListenAddresses {
   }
 
   public static void check(PdConfig pd, PlaintextCheck check) {
-    if (!pd.tls().isOn() && !isAllowed(pd.extension().security().allowPlaintext())) {
+    if (!pd.security().tls().isOn() && !isAllowed(pd.security().allowPlaintext())) {
       PdConfigCheck.listenAddresses(pd).forEach(check::requireLoopback);
     }
   }

@@ -6,9 +6,9 @@ import dev.cairn.cli.log.LogLevelRoute;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.pd.PdConfigCheck;
-import dev.cairn.pd.PdDialect;
 import dev.cairn.pd.PdServer;
-import dev.cairn.pd.PdSettings;
+import dev.cairn.pd.config.PdConfig;
+import dev.cairn.pd.config.PdDialect;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeSet;
@@ -41,7 +41,8 @@ import picocli.CommandLine.Option;
       "",
       "The first of three members, which tolerate one failure (start the others likewise):",
       "  cairn pd --config pd.toml --name pd1 \\",
-      "    --client-urls https://10.0.1.1:2379 --peer-urls https://10.0.1.1:2380 --initial-cluster \\",
+      "    --client-urls https://10.0.1.1:2379 --peer-urls https://10.0.1.1:2380 --initial-cluster"
+          + " \\",
       "    pd1=https://10.0.1.1:2380,pd2=https://10.0.1.2:2380,pd3=https://10.0.1.3:2380",
       "",
       "A new member of a running cluster; it votes once it has caught up. List members with",
@@ -134,27 +135,26 @@ public final class PdCommand extends CliCommand {
   @Override
   public Integer call() {
     var withoutEffect = new TreeSet<String>();
-    var effective = bind(withoutEffect);
-    var config = effective.toConfig();
+    var config = bind(withoutEffect);
+    var security = config.security();
     PdConfigCheck.check(config, SystemEnv.create().disk());
     ListenAddresses.check(config, ListenAddresses.OF_SERVER);
     if (!common.report(
         console(),
-        effective,
-        config.tls(),
-        config.tls().isOn() ? PdConfigCheck.advertisedHosts(config) : List.of(),
-        config.rolesPath(),
-        config.auditLogPath(),
+        config,
+        security.tls(),
+        security.tls().isOn() ? PdConfigCheck.advertisedHosts(config) : List.of(),
+        security.rolesPath(),
+        security.auditLogPath(),
         withoutEffect)) {
       return Exit.OK;
     }
-    var log = effective.log();
-    ServerFlags.startLog(
-        log.level(), log.file(), effective.security().redactInfoLog(), withoutEffect);
+    var log = config.log();
+    ServerFlags.startLog(log.level(), log.file(), security.redactInfoLog(), withoutEffect);
     if (endWithParent) {
       ServerLifecycle.exitWithParent();
     }
-    var logLevelRoute = LogLevelRoute.of(effective.security().redactInfoLog());
+    var logLevelRoute = LogLevelRoute.of(security.redactInfoLog());
     var server = PdServer.start(SystemEnv.create(), config, List.of(logLevelRoute));
     var fatal = new CompletableFuture<Throwable>();
     var _ = server.failure().whenComplete((_, thrown) -> fatal.complete(thrown));
@@ -162,9 +162,9 @@ public final class PdCommand extends CliCommand {
   }
 
   /// With a certificate, the default client URL has the scheme `https`.
-  PdSettings bind(Collection<String> withoutEffect) {
+  PdConfig bind(Collection<String> withoutEffect) {
     var sources = common.sources(flags());
-    var defaults = PdSettings.defaults();
+    var defaults = PdConfig.defaults();
     var bound = PdDialect.INSTANCE.bind(defaults, withoutEffect, sources);
     if (bound.security().certPath().isEmpty()) {
       return bound;

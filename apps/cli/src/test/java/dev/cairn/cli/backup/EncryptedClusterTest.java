@@ -8,8 +8,8 @@ import dev.cairn.base.config.ConfigSource;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.rocks.RocksEncryption;
-import dev.cairn.pd.PdDialect;
-import dev.cairn.pd.PdSettings;
+import dev.cairn.pd.config.PdConfig;
+import dev.cairn.pd.config.PdDialect;
 import dev.cairn.server.config.StoreServerConfig;
 import dev.cairn.server.config.TikvDialect;
 import java.io.IOException;
@@ -131,8 +131,7 @@ final class EncryptedClusterTest {
     assertThat(TikvDialect.INSTANCE.bind(store, ignored, on).security().redactInfoLog()).isTrue();
     assertThat(TikvDialect.INSTANCE.bind(store, ignored, off, on).security().redactInfoLog())
         .isFalse();
-    assertThat(
-            PdDialect.INSTANCE.bind(PdSettings.defaults(), ignored, on).security().redactInfoLog())
+    assertThat(PdDialect.INSTANCE.bind(PdConfig.defaults(), ignored, on).security().redactInfoLog())
         .isTrue();
   }
 }

@@ -23,8 +23,8 @@ import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.net.http.JsonHttpClient;
-import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdServer;
+import dev.cairn.pd.config.PdConfig;
 import dev.cairn.rpc.channel.HostPort;
 import dev.cairn.rpc.placement.PdClient;
 import dev.cairn.server.StoreServer;
@@ -74,7 +74,9 @@ final class LogBackupCommandTest {
   void start() {
     pd =
         PdServer.start(
-            env, PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0").withMaxReplicas(1));
+            env,
+            PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0")
+                .with("replication.max-replicas", "1"));
     startStore();
   }
 

@@ -20,7 +20,6 @@ import dev.cairn.backup.storage.StreamingStorage;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.base.config.ConfigBinder;
-import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.Env;
@@ -30,9 +29,8 @@ import dev.cairn.cli.terminal.Console;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.net.http.JsonHttpClient;
-import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdServer;
-import dev.cairn.pd.PdSettings;
+import dev.cairn.pd.config.PdConfig;
 import dev.cairn.rpc.channel.HostPort;
 import dev.cairn.rpc.placement.PdClient;
 import dev.cairn.server.StoreServer;
@@ -46,7 +44,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -91,12 +88,9 @@ final class RestoreFixture implements AutoCloseable {
     pd =
         PdServer.start(
             serverEnv,
-            ConfigRecords.copy(
+            ConfigBinder.bind(
                 PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0"),
-                Map.of(
-                    "extension",
-                    ConfigBinder.bind(PdSettings.defaults(), ConfigSource.flags(security))
-                        .extension())));
+                ConfigSource.flags(security)));
     var defaults =
         TikvDialect.INSTANCE.bind(
             StoreServerConfig.DEFAULT, new TreeSet<>(), ConfigSource.flags(List.of(settings)));

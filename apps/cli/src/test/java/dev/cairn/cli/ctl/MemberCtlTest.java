@@ -7,8 +7,8 @@ import dev.cairn.cli.Main;
 import dev.cairn.cli.log.LogLevelRoute;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdServer;
+import dev.cairn.pd.config.PdConfig;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ final class MemberCtlTest {
 
   @BeforeEach
   void start() {
-    var config = PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0").withName("one");
+    var config = PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0").with("name", "one");
     pd = PdServer.start(SystemEnv.create(), config, List.of(LogLevelRoute.of(false)));
   }
 

@@ -8,8 +8,8 @@ import dev.cairn.cli.Main;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdServer;
+import dev.cairn.pd.config.PdConfig;
 import dev.cairn.rpc.placement.PdClient;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -51,7 +51,8 @@ final class StoreCtlTest {
     for (long id : List.of(1L, 4L)) {
       ports.put(id, new ServerSocket(0, 0, InetAddress.ofLiteral("127.0.0.1")));
     }
-    var config = PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0").withMaxReplicas(1);
+    var config =
+        PdConfig.of(dir.resolve("pd"), "http://127.0.0.1:0").with("replication.max-replicas", "1");
     pd = PdServer.start(SystemEnv.create(), config);
     try (var cluster =
         ClusterConnection.connect(List.of(pd.clientAddress()), Duration.ofSeconds(10), 1)) {

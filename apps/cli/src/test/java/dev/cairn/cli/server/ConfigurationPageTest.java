@@ -8,11 +8,11 @@ import dev.cairn.base.config.ConfigText;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.pd.PdSettings;
 import dev.cairn.pd.api.admission.MethodLimit;
 import dev.cairn.pd.api.admission.MethodLimitRegistry;
 import dev.cairn.pd.cluster.StoreTuning;
 import dev.cairn.pd.config.LabelProperty;
+import dev.cairn.pd.config.PdConfig;
 import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaStore;
 import dev.cairn.pd.schedule.scheduler.SchedulerController;
@@ -66,7 +66,8 @@ final class ConfigurationPageTest {
     }
     assertThat(ConfigTable.read(PAGE))
         .withFailMessage(
-            "docs/reference/configuration.md is out of date: run this test with -D%s=true to rewrite it",
+            "docs/reference/configuration.md is out of date: run this test with -D%s=true to"
+                + " rewrite it",
             UPDATE_PROPERTY)
         .isEqualTo(page);
   }
@@ -122,7 +123,7 @@ final class ConfigurationPageTest {
   }
 
   private static String pdTables() {
-    var defaults = PdSettings.defaults();
+    var defaults = PdConfig.defaults();
     var online = new HashSet<String>();
     ConfigText.toMap(defaults.schedule()).keySet().forEach(key -> online.add("schedule." + key));
     ConfigText.toMap(defaults.replication())

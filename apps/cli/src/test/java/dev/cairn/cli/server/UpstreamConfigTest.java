@@ -8,8 +8,8 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.cli.Main;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.pd.PdDialect;
-import dev.cairn.pd.PdSettings;
+import dev.cairn.pd.config.PdConfig;
+import dev.cairn.pd.config.PdDialect;
 import dev.cairn.server.config.StoreServerConfig;
 import dev.cairn.server.config.TikvDialect;
 import java.io.IOException;
@@ -175,7 +175,8 @@ final class UpstreamConfigTest {
   void aWildcardStatusAddressNeedsNoAdvertisedOne() {
     var result =
         cairn(
-            "store --addr 0.0.0.0:20160 --advertise-addr kv-0:20160 --status-addr 0.0.0.0:20180 --set security.allow-plaintext=true --config-check");
+            "store --addr 0.0.0.0:20160 --advertise-addr kv-0:20160 --status-addr 0.0.0.0:20180"
+                + " --set security.allow-plaintext=true --config-check");
     assertThat(result.code()).isEqualTo(Exit.OK);
   }
 
@@ -278,7 +279,7 @@ final class UpstreamConfigTest {
           var key = row.substring(row.indexOf('\t') + 1);
           var problem =
               row.startsWith("pd")
-                  ? problem(PdDialect.INSTANCE, PdSettings.defaults(), key)
+                  ? problem(PdDialect.INSTANCE, PdConfig.defaults(), key)
                   : problem(TikvDialect.INSTANCE, StoreServerConfig.DEFAULT, key);
           assertThat(problem).doesNotContain("unknown key");
         });

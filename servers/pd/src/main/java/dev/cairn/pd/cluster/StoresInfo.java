@@ -2,11 +2,13 @@ package dev.cairn.pd.cluster;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
+import dev.cairn.pd.config.HealthConfig;
 import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.kv.MetaStore;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -479,5 +481,10 @@ public final class StoresInfo {
         loggedCondition = StoreInfo.Condition.TOMBSTONE;
       }
     }
+  }
+
+  /// How long a store may send no heartbeat before it is shown as dead.
+  public static Duration silenceMax(HealthConfig health) {
+    return Collections.min(List.of(health.leaseTtl(), DISCONNECTED_AFTER));
   }
 }

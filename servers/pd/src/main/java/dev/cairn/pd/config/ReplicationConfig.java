@@ -3,6 +3,7 @@ package dev.cairn.pd.config;
 import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.config.Default;
 import java.util.List;
+import java.util.Map;
 
 /// How Regions are replicated where no placement rule overrides it.
 ///
@@ -41,39 +42,8 @@ public record ReplicationConfig(
     }
   }
 
-  /// Without a leader zone.
-  public ReplicationConfig(
-      int maxReplicas,
-      List<String> locationLabels,
-      String isolationLevel,
-      boolean strictlyMatchLabel,
-      boolean enablePlacementRules) {
-    this(maxReplicas, locationLabels, isolationLevel, strictlyMatchLabel, enablePlacementRules, "");
-  }
-
-  /// A copy with the given leader zone.
-  public ReplicationConfig withLeaderZone(String zone) {
-    return zone.equals(leaderZone)
-        ? this
-        : new ReplicationConfig(
-            maxReplicas,
-            locationLabels,
-            isolationLevel,
-            strictlyMatchLabel,
-            enablePlacementRules,
-            zone);
-  }
-
   /// A copy with the given replica count.
   public ReplicationConfig withMaxReplicas(int count) {
-    return count == maxReplicas
-        ? this
-        : new ReplicationConfig(
-            count,
-            locationLabels,
-            isolationLevel,
-            strictlyMatchLabel,
-            enablePlacementRules,
-            leaderZone);
+    return count == maxReplicas ? this : ConfigRecords.copy(this, Map.of("maxReplicas", count));
   }
 }

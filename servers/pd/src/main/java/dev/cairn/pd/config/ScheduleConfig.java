@@ -4,7 +4,6 @@ import dev.cairn.base.config.ByteSize;
 import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.config.Default;
 import java.time.Duration;
-import java.util.Map;
 
 /// Scheduling limits and thresholds, the store down time and the GC life time.
 ///
@@ -39,7 +38,6 @@ import java.util.Map;
 ///   location labels.
 /// @param haltScheduling Whether to stop all schedulers. Replicas are still repaired.
 /// @param gcLifeTime How long overwritten and deleted versions stay readable. 0 keeps them forever.
-/// @param extension Further keys; declare new ones there. Not a public API.
 public record ScheduleConfig(
     @Default("30m") Duration maxStoreDownTime,
     @Default("54MiB") ByteSize maxMergeRegionSize,
@@ -57,8 +55,7 @@ public record ScheduleConfig(
     @Default("count") LeaderPolicy leaderSchedulePolicy,
     @Default("true") boolean enableLocationReplacement,
     @Default("false") boolean haltScheduling,
-    @Default("10m") Duration gcLifeTime,
-    ScheduleConfigExtension extension) {
+    @Default("10m") Duration gcLifeTime) {
   /// The upstream defaults.
   public static final ScheduleConfig DEFAULT = ConfigRecords.defaults(ScheduleConfig.class);
 
@@ -80,74 +77,12 @@ public record ScheduleConfig(
     require(!gcLifeTime.isNegative(), "gc-life-time must not be negative");
   }
 
-  /// Uses the defaults for the keys of the extension.
-  public ScheduleConfig(
-      Duration maxStoreDownTime,
-      ByteSize maxMergeRegionSize,
-      long maxMergeRegionKeys,
-      Duration splitMergeInterval,
-      int mergeScheduleLimit,
-      int leaderScheduleLimit,
-      int regionScheduleLimit,
-      int replicaScheduleLimit,
-      int hotRegionScheduleLimit,
-      int hotRegionCacheHitsThreshold,
-      int maxSnapshotCount,
-      double lowSpaceRatio,
-      double tolerantSizeRatio,
-      LeaderPolicy leaderSchedulePolicy,
-      boolean enableLocationReplacement,
-      boolean haltScheduling,
-      Duration gcLifeTime) {
-    this(
-        maxStoreDownTime,
-        maxMergeRegionSize,
-        maxMergeRegionKeys,
-        splitMergeInterval,
-        mergeScheduleLimit,
-        leaderScheduleLimit,
-        regionScheduleLimit,
-        replicaScheduleLimit,
-        hotRegionScheduleLimit,
-        hotRegionCacheHitsThreshold,
-        maxSnapshotCount,
-        lowSpaceRatio,
-        tolerantSizeRatio,
-        leaderSchedulePolicy,
-        enableLocationReplacement,
-        haltScheduling,
-        gcLifeTime,
-        ConfigRecords.defaults(ScheduleConfigExtension.class));
-  }
-
   /// The measure by which leaders are balanced.
   public enum LeaderPolicy {
     /// The number of leaders on a store.
     COUNT,
     /// The total size of the Regions that a store leads.
     SIZE
-  }
-
-  /// The upstream defaults, except for the given values.
-  public static ScheduleConfig of(
-      Duration maxStoreDownTime,
-      ByteSize maxMergeRegionSize,
-      long maxMergeRegionKeys,
-      Duration splitMergeInterval,
-      int mergeScheduleLimit) {
-    return ConfigRecords.copy(
-        DEFAULT,
-        Map.of(
-            "maxStoreDownTime",
-            maxStoreDownTime,
-            "maxMergeRegionSize",
-            maxMergeRegionSize,
-            "maxMergeRegionKeys",
-            maxMergeRegionKeys,
-            "splitMergeInterval",
-            splitMergeInterval,
-            "mergeScheduleLimit",
-            mergeScheduleLimit));
   }
 
   private static void requireNonNegative(String name, int limit) {

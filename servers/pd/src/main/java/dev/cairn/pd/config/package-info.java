@@ -1,6 +1,5 @@
-/// Cluster configuration that can be changed online, with upstream PD's names and defaults.
-/// [dev.cairn.pd.config.OnlineConfig] persists changes to groups such as
-/// [dev.cairn.pd.config.ScheduleConfig].
+/// PD's configuration, with upstream PD's names and defaults. [dev.cairn.pd.config.PdConfig] is the
+/// root record. [dev.cairn.pd.config.OnlineConfig] persists online changes to a table.
 @NullMarked
 package dev.cairn.pd.config;
 

@@ -3,7 +3,7 @@ package dev.cairn.pd.extension;
 import dev.cairn.base.env.Env;
 import dev.cairn.net.revocation.Revocations;
 import dev.cairn.pd.api.tls.PdTls;
-import dev.cairn.pd.health.HealthConfig;
+import dev.cairn.pd.config.PdConfig;
 import dev.cairn.pd.metadata.member.Membership;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.function.Consumer;
@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
 /// @param env its loops are not watched, so a slow extension does not make PD unready
 /// @param leaderPeerAddress the leader's peer port, or null unless another member is known to lead
 /// @param currentTerm the components that the leader and its extensions have published
+/// @param config as at startup; `PlacementDriver` has the current values of the online tables
 /// @param version PD's version, `x.y.z`
-/// @param redactKeys whether responses through this member must hide user keys
 /// @param onFatal receives failures that must stop PD
 public record MemberContext(
     Env env,
@@ -26,7 +26,6 @@ public record MemberContext(
     Revocations revocations,
     PrometheusRegistry metrics,
     CurrentTerm currentTerm,
-    HealthConfig health,
+    PdConfig config,
     String version,
-    boolean redactKeys,
     Consumer<Throwable> onFatal) {}

@@ -5,7 +5,8 @@ import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.cluster.StoreMeta;
-import dev.cairn.pd.health.HealthConfig;
+import dev.cairn.pd.cluster.StoresInfo;
+import dev.cairn.pd.config.HealthConfig;
 import dev.cairn.pd.health.StoreHealthStatus;
 import dev.cairn.pd.metadata.member.Member;
 import dev.cairn.pd.metadata.member.Membership;
@@ -55,7 +56,7 @@ public final class FaultToleranceMonitor {
       Predicate<Member> isAlive) {
     this.clock = clock;
     this.driver = driver;
-    this.silenceMillisMax = health.silenceMax().toMillis();
+    this.silenceMillisMax = StoresInfo.silenceMax(health).toMillis();
     this.membership = membership;
     this.isAlive = isAlive;
     this.startedNanos = clock.monotonicNanos();

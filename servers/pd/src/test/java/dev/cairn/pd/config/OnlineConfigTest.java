@@ -3,7 +3,7 @@ package dev.cairn.pd.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.cairn.base.config.ByteSize;
+import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
 import dev.cairn.pd.metadata.kv.MetaBatch;
@@ -16,8 +16,7 @@ final class OnlineConfigTest {
   private final MapMetaStore meta = new MapMetaStore();
 
   private static ScheduleConfig start(int merges) {
-    return ScheduleConfig.of(
-        Duration.ofMinutes(30), ByteSize.ofMib(54), 0, Duration.ofHours(1), merges);
+    return ConfigRecords.copy(ScheduleConfig.DEFAULT, Map.of("mergeScheduleLimit", merges));
   }
 
   private OnlineConfig<ScheduleConfig> settings(int merges) {

@@ -3,6 +3,8 @@ package dev.cairn.pd.health;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.pd.cluster.StoreLoad;
+import dev.cairn.pd.config.HealthConfig;
+import dev.cairn.pd.config.Trigger;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;

@@ -13,9 +13,8 @@ import dev.cairn.client.CairnClient;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.net.port.FreePorts;
-import dev.cairn.pd.PdConfig;
-import dev.cairn.pd.PdPeers;
 import dev.cairn.pd.PdServer;
+import dev.cairn.pd.config.PdConfig;
 import dev.cairn.rpc.placement.PdClient;
 import dev.cairn.server.StoreServer;
 import java.io.IOException;
@@ -161,8 +160,10 @@ final class FormatLevelTest {
   private PdConfig pdConfig(String name, String join) throws IOException {
     var url = FreePorts.nextUrl();
     return LocalServers.pd(root.resolve(name))
-        .withName(name)
-        .withPeers(new PdPeers(url, url, "", join));
+        .with("name", name)
+        .with("peer-urls", url)
+        .with("advertise-peer-urls", url)
+        .with("join", join);
   }
 
   private StoreServer startStore(PdServer pd) {

@@ -8,9 +8,8 @@ import dev.cairn.base.testing.OffsetClock;
 import dev.cairn.cli.Main;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdServer;
-import dev.cairn.pd.PdSettings;
+import dev.cairn.pd.config.PdConfig;
 import dev.cairn.server.config.StoreServerConfig;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -32,7 +31,7 @@ public final class LocalServers {
   /// @param tables further TOML tables
   static PdConfig pd(Path directory, String tables) {
     var toml = "data-dir = '" + directory + "'\nclient-urls = 'http://127.0.0.1:0'\n" + tables;
-    return ConfigBinder.bind(PdSettings.defaults(), ConfigSource.toml("pd.toml", toml)).toConfig();
+    return ConfigBinder.bind(PdConfig.defaults(), ConfigSource.toml("pd.toml", toml));
   }
 
   static StoreServerConfig store(Path directory, PdServer pd, RawFormat format) {

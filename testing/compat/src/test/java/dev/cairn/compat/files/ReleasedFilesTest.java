@@ -12,7 +12,7 @@ import dev.cairn.cluster.plan.Instance;
 import dev.cairn.cluster.plan.Server;
 import dev.cairn.cluster.ssh.SshPlatform;
 import dev.cairn.compat.data.Releases;
-import dev.cairn.pd.PdSettings;
+import dev.cairn.pd.config.PdConfig;
 import dev.cairn.server.config.StoreServerConfig;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -99,7 +99,7 @@ final class ReleasedFilesTest {
   void theInstalledConfigurationsAreAccepted() throws IOException {
     var store = ConfigBinder.bind(StoreServerConfig.DEFAULT, installedConfig("s1"));
     assertThat(store.server().labels()).isEqualTo(Map.of("zone", "a"));
-    var pd = ConfigBinder.bind(PdSettings.defaults(), installedConfig("pd1"));
+    var pd = ConfigBinder.bind(PdConfig.defaults(), installedConfig("pd1"));
     assertThat(pd.replication().locationLabels()).containsExactly("zone");
   }
 

@@ -1,6 +1,6 @@
 package dev.cairn.cli.server;
 
-import dev.cairn.pd.PdConfig;
+import dev.cairn.pd.config.PdConfig;
 import dev.cairn.server.config.StoreServerConfig;
 import dev.cairn.server.config.TikvDialect;
 import java.util.List;
@@ -20,7 +20,7 @@ public final class ServerCommandLines {
 
   /// The configuration of a PD member.
   public static PdConfig pd(List<String> flags) {
-    return parse(new PdCommand(), flags).bind(new TreeSet<>()).toConfig();
+    return parse(new PdCommand(), flags).bind(new TreeSet<>());
   }
 
   private static <T> T parse(T command, List<String> flags) {

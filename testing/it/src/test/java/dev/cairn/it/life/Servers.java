@@ -9,7 +9,7 @@ import dev.cairn.embedded.internal.LocalServers;
 import dev.cairn.embedded.internal.ReadinessWaiter;
 import dev.cairn.it.cluster.RealCluster;
 import dev.cairn.net.port.FreePorts;
-import dev.cairn.pd.PdSettings;
+import dev.cairn.pd.config.PdConfig;
 import dev.cairn.server.StoreServer;
 import dev.cairn.server.config.StoreServerConfig;
 import dev.cairn.server.memory.MemoryPlan;
@@ -123,7 +123,7 @@ final class Servers implements AutoCloseable {
         """
             .formatted(directory.resolve("pd"), pdAddress, forceNewCluster, storeAddresses.size());
     pd = new LocalServers("PD", 1);
-    var _ = pd.startPd(bind(PdSettings.defaults(), settings).toConfig(), List.of());
+    var _ = pd.startPd(bind(PdConfig.defaults(), settings), List.of());
   }
 
   private <T extends Record> T bind(T defaults, String settings) {

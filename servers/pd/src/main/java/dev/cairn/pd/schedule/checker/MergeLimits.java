@@ -1,8 +1,10 @@
 package dev.cairn.pd.schedule.checker;
 
 import dev.cairn.base.config.ByteSize;
+import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.pd.config.ScheduleConfig;
 import java.time.Duration;
+import java.util.Map;
 
 /// Thresholds for merging Regions. A merged Region must stay well below the size at which a store
 /// splits it. PD does not know the stores' thresholds and assumes three times `maxBytes` and
@@ -31,8 +33,19 @@ public record MergeLimits(long maxBytes, long maxKeys, Duration interval, int co
 
   /// The default schedule configuration with these limits.
   public ScheduleConfig toScheduleConfig(Duration maxStoreDownTime) {
-    return ScheduleConfig.of(
-        maxStoreDownTime, new ByteSize(maxBytes), maxKeys, interval, concurrent);
+    return ConfigRecords.copy(
+        ScheduleConfig.DEFAULT,
+        Map.of(
+            "maxStoreDownTime",
+            maxStoreDownTime,
+            "maxMergeRegionSize",
+            new ByteSize(maxBytes),
+            "maxMergeRegionKeys",
+            maxKeys,
+            "splitMergeInterval",
+            interval,
+            "mergeScheduleLimit",
+            concurrent));
   }
 
   boolean isSmall(long bytes, long keys) {

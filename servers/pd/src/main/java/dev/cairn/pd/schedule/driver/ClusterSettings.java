@@ -1,6 +1,7 @@
 package dev.cairn.pd.schedule.driver;
 
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.config.ConfigText;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
@@ -34,10 +35,15 @@ public final class ClusterSettings {
   private final OnlineConfig<ReplicationConfig> replication;
   private final OnlineConfig<LabelProperty> labelProperties;
 
-  /// Stored apart, because an unknown key makes release 0.4 drop `isolation-level` from its group.
+  /// `leader-zone` is stored in a group of its own.
   private final OnlineConfig<ReplicationConfig> leaderZone;
 
   private EffectiveConfig effective;
+  private ReplicationConfig storedReplication;
+
+  /// `storedReplication` with the keys that are stored apart. Cached, as every Region check reads
+  /// it.
+  private ReplicationConfig effectiveReplication;
 
   /// The cached result of applying the TTL overrides to the persisted configuration.
   private record EffectiveConfig(
@@ -54,6 +60,8 @@ public final class ClusterSettings {
     this.ttlConfig = new TtlConfig(meta, clock, "schedule-for-now");
     this.replication = new OnlineConfig<>(meta, "replication", replication);
     this.leaderZone = new OnlineConfig<>(meta, LEADER_ZONE, replication);
+    this.storedReplication = replication;
+    this.effectiveReplication = replication;
     this.labelProperties = new OnlineConfig<>(meta, "label-property", LabelProperty.NONE);
     this.effective = new EffectiveConfig(this.schedule.get(), Map.of(), this.schedule.get());
     applyToStores();
@@ -97,7 +105,17 @@ public final class ClusterSettings {
 
   /// How Regions are replicated where no placement rule overrides it.
   public ReplicationConfig replication() {
-    return replication.get().withMaxReplicas(cluster.maxReplicas()).withLeaderZone(leaderZone());
+    var stored = replication.get();
+    var config = effectiveReplication;
+    if (!stored.equals(storedReplication)
+        || config.maxReplicas() != cluster.maxReplicas()
+        || !config.leaderZone().equals(leaderZone())) {
+      storedReplication = stored;
+      effectiveReplication =
+          ConfigRecords.copy(
+              stored, Map.of("maxReplicas", cluster.maxReplicas(), "leaderZone", leaderZone()));
+    }
+    return effectiveReplication;
   }
 
   /// The zone that is preferred for leaders; empty for none.

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.cairn.pd.PdConfig;
 import dev.cairn.pd.PdServerFixture;
+import dev.cairn.pd.config.PdConfig;
 import dev.cairn.rpc.placement.StoreLookup;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -31,7 +31,7 @@ final class StoreRoutesTest extends PdServerFixture {
 
   @Override
   protected PdConfig config() {
-    return super.config().withMaxReplicas(1);
+    return super.config().with("replication.max-replicas", "1");
   }
 
   /// Store 1 has the only Region, store 4 is empty, and max-replicas is 1.

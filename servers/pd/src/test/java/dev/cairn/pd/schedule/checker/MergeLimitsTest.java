@@ -3,15 +3,17 @@ package dev.cairn.pd.schedule.checker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.config.ByteSize;
+import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.pd.config.ScheduleConfig;
-import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 final class MergeLimitsTest {
   private static long maxKeys(String size, long keys) {
     var config =
-        ScheduleConfig.of(
-            Duration.ofMinutes(30), ByteSize.parse(size), keys, Duration.ofHours(1), 8);
+        ConfigRecords.copy(
+            ScheduleConfig.DEFAULT,
+            Map.of("maxMergeRegionSize", ByteSize.parse(size), "maxMergeRegionKeys", keys));
     return MergeLimits.of(config).maxKeys();
   }
 

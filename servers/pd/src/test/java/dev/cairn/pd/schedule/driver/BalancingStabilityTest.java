@@ -3,7 +3,7 @@ package dev.cairn.pd.schedule.driver;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.pd.cluster.RegionInfo;
-import dev.cairn.pd.health.HealthConfig;
+import dev.cairn.pd.config.HealthConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package dev.cairn.pd.schedule.driver;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.pd.health.HealthConfig;
+import dev.cairn.pd.config.HealthConfig;
 import dev.cairn.pd.schedule.operator.Operator;
 import dev.cairn.pd.schedule.operator.OperatorStep;
 import java.time.Duration;

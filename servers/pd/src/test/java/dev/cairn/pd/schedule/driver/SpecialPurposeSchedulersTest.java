@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.pd.cluster.RegionInfo;
-import dev.cairn.pd.health.HealthConfig;
+import dev.cairn.pd.config.HealthConfig;
 import dev.cairn.pd.schedule.label.LabelRule;
 import java.time.Duration;
 import java.util.ArrayList;

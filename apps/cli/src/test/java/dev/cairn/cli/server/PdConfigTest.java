@@ -6,21 +6,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.cairn.base.config.ConfigBinder;
 import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.pd.PdConfig;
-import dev.cairn.pd.PdPeers;
-import dev.cairn.pd.PdSettings;
-import dev.cairn.rpc.tls.TlsConfig;
+import dev.cairn.pd.PdConfigCheck;
+import dev.cairn.pd.config.PdConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-final class PdSettingsTest {
+final class PdConfigTest {
   private static PdConfig bound(String toml, String... flags) {
     var settings = new ConfigSourceBuilder().with("--set", List.of(flags)).build(null);
     return ConfigBinder.bind(
-            ConfigBinder.bind(PdSettings.defaults(), ConfigSource.toml("pd.toml", toml)), settings)
-        .toConfig();
+        ConfigBinder.bind(PdConfig.defaults(), ConfigSource.toml("pd.toml", toml)), settings);
   }
 
   @Test
@@ -62,17 +59,12 @@ final class PdSettingsTest {
   }
 
   @Test
-  void eachCopyMethodChangesItsOwnKeyAndValidatesTheResult() {
-    var base = PdConfig.of(Path.of("d"), "http://a:1");
-    assertThat(base.peers()).isEqualTo(PdPeers.NONE);
+  void aCopyChangesOneKeyAsTheFileDoes() {
     var copy =
-        base.withName("n")
-            .withAdvertiseClientUrl("http://b:2")
-            .withMaxReplicas(5)
-            .withPeers(new PdPeers("http://c:3", "", "", "", false))
-            .withRolesPath("r")
-            .withAuditLogPath("l")
-            .withRedactKeys(true);
+        PdConfig.of(Path.of("d"), "http://a:1")
+            .with("name", "n")
+            .with("replication.max-replicas", "5")
+            .with("security.redact-info-log", "true");
     assertThat(copy)
         .isEqualTo(
             bound(
@@ -80,13 +72,21 @@ final class PdSettingsTest {
                 name = "n"
                 data-dir = "d"
                 client-urls = "http://a:1"
-                advertise-client-urls = "http://b:2"
-                peer-urls = "http://c:3"
                 replication.max-replicas = 5
-                security = { roles-path = "r", audit-log-path = "l", redact-info-log = true }
+                security.redact-info-log = true
                 """));
-    assertThatThrownBy(() -> copy.withTls(new TlsConfig("", "cert", "key", List.of())))
+  }
+
+  @Test
+  void keysThatMustAgreeAreCheckedAfterAllSources() {
+    var tls = "security = { cert-path = 'cert', key-path = 'key' }";
+    PdConfigCheck.checkAgreement(bound(tls, "client-urls=https://a:1"));
+    assertThatThrownBy(() -> PdConfigCheck.checkAgreement(bound(tls)))
         .isInstanceOf(CairnException.class)
         .hasMessageContaining("https://host:port");
+    assertThatThrownBy(() ->
+            PdConfigCheck.checkAgreement(
+                bound("join = 'http://a:1'", "initial-cluster=b=http://b:1")))
+        .hasMessageContaining("mutually exclusive");
   }
 }

@@ -1,11 +1,8 @@
-package dev.cairn.pd.health;
+package dev.cairn.pd.config;
 
 import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.config.Default;
-import dev.cairn.pd.cluster.StoresInfo;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 
 /// The configuration of store health checks.
 ///
@@ -39,11 +36,6 @@ public record HealthConfig(
         "timeout must be positive, and no longer than interval");
     require(threshold >= 2, "threshold must be at least 2: a single failed check is inconclusive");
     require(leaseTtl.isPositive(), "lease-ttl must be positive");
-  }
-
-  /// How long a store may send no heartbeat before it is shown as dead.
-  public Duration silenceMax() {
-    return Collections.min(List.of(leaseTtl, StoresInfo.DISCONNECTED_AFTER));
   }
 
   private static void require(boolean condition, String message) {

@@ -1,19 +1,21 @@
-package dev.cairn.pd;
+package dev.cairn.pd.config;
 
+import dev.cairn.base.config.ConfigBinder;
 import dev.cairn.base.config.ConfigRecords;
+import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.config.Default;
 import dev.cairn.base.config.LogFileConfig;
 import dev.cairn.base.config.LogLevels;
-import dev.cairn.pd.config.PdConfigExtension;
-import dev.cairn.pd.config.ReplicationConfig;
-import dev.cairn.pd.config.ScheduleConfig;
-import dev.cairn.pd.health.HealthConfig;
+import dev.cairn.engine.encryption.EncryptionSettings;
 import dev.cairn.rpc.tls.TlsConfig;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 
-/// PD's configuration, structured like its TOML file.
+/// PD's configuration: this record is the top level of its TOML file, and each table is a record.
+/// Every key of `[schedule]` and `[replication]` can also be changed online. A constructor checks
+/// its own table; `PdConfigCheck` checks the keys that must agree once all sources are bound.
 ///
 /// @param name Name of this member, unique in the cluster.
 /// @param dataDir Directory for this member's data, created if missing.
@@ -38,8 +40,7 @@ import java.util.List;
 /// @param schedule Scheduling limits and thresholds. A schedule limit is the maximum number of
 ///   concurrent operators of one kind; 0 disables that kind.
 /// @param healthCheck How PD probes stores and reacts to unhealthy ones.
-/// @param extension Further keys; declare new ones there. Not a public API.
-public record PdSettings(
+public record PdConfig(
     @Default("pd") String name,
     @Default("pd") Path dataDir,
     @Default("http://127.0.0.1:2379") String clientUrls,
@@ -54,77 +55,15 @@ public record PdSettings(
     ScheduleConfig schedule,
     HealthConfig healthCheck,
     Log log,
-    Security security,
-    PdConfigExtension extension) {
+    Security security) {
 
-  /// Uses the defaults for the keys of the extension.
-  public PdSettings(
-      String name,
-      Path dataDir,
-      String clientUrls,
-      String advertiseClientUrls,
-      String peerUrls,
-      String advertisePeerUrls,
-      String initialCluster,
-      String join,
-      boolean forceNewCluster,
-      Duration tsoSaveInterval,
-      ReplicationConfig replication,
-      ScheduleConfig schedule,
-      HealthConfig healthCheck,
-      Log log,
-      Security security) {
-    this(
-        name,
-        dataDir,
-        clientUrls,
-        advertiseClientUrls,
-        peerUrls,
-        advertisePeerUrls,
-        initialCluster,
-        join,
-        forceNewCluster,
-        tsoSaveInterval,
-        replication,
-        schedule,
-        healthCheck,
-        log,
-        security,
-        ConfigRecords.defaults(PdConfigExtension.class));
-  }
-
-  /// Without `force-new-cluster`.
-  public PdSettings(
-      String name,
-      Path dataDir,
-      String clientUrls,
-      String advertiseClientUrls,
-      String peerUrls,
-      String advertisePeerUrls,
-      String initialCluster,
-      String join,
-      Duration tsoSaveInterval,
-      ReplicationConfig replication,
-      ScheduleConfig schedule,
-      HealthConfig healthCheck,
-      Log log,
-      Security security) {
-    this(
-        name,
-        dataDir,
-        clientUrls,
-        advertiseClientUrls,
-        peerUrls,
-        advertisePeerUrls,
-        initialCluster,
-        join,
-        false,
-        tsoSaveInterval,
-        replication,
-        schedule,
-        healthCheck,
-        log,
-        security);
+  public PdConfig {
+    if (name.isBlank()) {
+      throw new IllegalArgumentException("name must not be empty");
+    }
+    if (tsoSaveInterval.toMillis() < 1) {
+      throw new IllegalArgumentException("tso-save-interval must be at least 1 ms");
+    }
   }
 
   /// Logging.
@@ -135,11 +74,6 @@ public record PdSettings(
   public record Log(@Default("info") String level, LogFileConfig file) {
     public Log {
       level = LogLevels.normalize(level);
-    }
-
-    /// Logs to standard error.
-    public Log(String level) {
-      this(level, LogFileConfig.DEFAULT);
     }
   }
 
@@ -159,6 +93,9 @@ public record PdSettings(
   ///   client do everything.
   /// @param auditLogPath File to which administrative actions are appended. Empty means no such
   ///   file.
+  /// @param encryption Encryption at rest.
+  /// @param allowPlaintext Whether to listen without TLS on an address other than loopback. Anyone
+  ///   who can reach it can then read, change and destroy all data.
   public record Security(
       @Default("") String cacertPath,
       @Default("") String certPath,
@@ -166,44 +103,32 @@ public record PdSettings(
       @Default("") List<String> certAllowedCn,
       @Default("false") boolean redactInfoLog,
       @Default("") String rolesPath,
-      @Default("") String auditLogPath) {
+      @Default("") String auditLogPath,
+      EncryptionSettings encryption,
+      @Default("false") boolean allowPlaintext) {
     public Security {
       certAllowedCn = List.copyOf(certAllowedCn);
     }
 
-    /// Without roles and without an audit log.
-    public Security(
-        String cacertPath,
-        String certPath,
-        String keyPath,
-        List<String> certAllowedCn,
-        boolean redactInfoLog) {
-      this(cacertPath, certPath, keyPath, certAllowedCn, redactInfoLog, "", "");
+    /// Throws CONFIG_INVALID if the files that are named do not go together.
+    public TlsConfig tls() {
+      return new TlsConfig(cacertPath, certPath, keyPath, certAllowedCn);
     }
   }
 
   /// A PD on 127.0.0.1:2379 with its data in `pd`.
-  public static PdSettings defaults() {
-    return ConfigRecords.defaults(PdSettings.class);
+  public static PdConfig defaults() {
+    return ConfigRecords.defaults(PdConfig.class);
   }
 
-  /// Converts to the server's configuration.
-  public PdConfig toConfig() {
-    return new PdConfig(
-        name,
-        dataDir,
-        clientUrls,
-        advertiseClientUrls,
-        new PdPeers(peerUrls, advertisePeerUrls, initialCluster, join, forceNewCluster),
-        schedule,
-        replication,
-        healthCheck,
-        tsoSaveInterval,
-        new TlsConfig(
-            security.cacertPath, security.certPath, security.keyPath, security.certAllowedCn),
-        security.rolesPath,
-        security.auditLogPath,
-        security.redactInfoLog,
-        extension);
+  /// The defaults, with this data directory and client URL.
+  public static PdConfig of(Path dataDir, String clientUrl) {
+    return ConfigRecords.copy(defaults(), Map.of("dataDir", dataDir, "clientUrls", clientUrl));
+  }
+
+  /// A copy with one dotted key set as by `--set`. Throws CONFIG_INVALID.
+  public PdConfig with(String key, String value) {
+    var flag = new ConfigSource.Flag(key, key, value);
+    return ConfigBinder.bind(this, ConfigSource.flags(List.of(flag)));
   }
 }

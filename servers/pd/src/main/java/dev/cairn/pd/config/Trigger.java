@@ -1,4 +1,4 @@
-package dev.cairn.pd.health;
+package dev.cairn.pd.config;
 
 import dev.cairn.base.config.Default;
 import java.time.Duration;
