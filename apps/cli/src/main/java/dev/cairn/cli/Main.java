@@ -29,7 +29,6 @@ import dev.cairn.cli.recover.PdRecoverCommand;
 import dev.cairn.cli.server.PdCommand;
 import dev.cairn.cli.server.StoreCommand;
 import dev.cairn.cli.sim.SimCommand;
-import dev.cairn.cli.terminal.Arguments;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.CommandGroup;
 import dev.cairn.cli.terminal.CompletionCommand;
@@ -80,6 +79,8 @@ import picocli.CommandLine.Spec;
       "Exit codes: 0 success, 1 failure, 2 usage error."
     })
 public final class Main implements Runnable {
+  private static final char REPLACEMENT_CHARACTER = 0xFFFD;
+
   private static final List<Subcommand> COMMANDS =
       List.of(
           new Subcommand("playground", PlaygroundCommand.class),
@@ -143,14 +144,16 @@ public final class Main implements Runnable {
   }
 
   private static int runProcess(Console console, String[] args) {
-    String[] restored;
-    try {
-      restored = Arguments.restore(args);
-    } catch (IllegalArgumentException e) {
-      console.note("cairn: " + e.getMessage());
-      return Exit.USAGE;
+    for (int i = 0; i < args.length; i++) {
+      // The JVM replaces each byte that it cannot decode, which would make different keys equal.
+      if (args[i].indexOf(REPLACEMENT_CHARACTER) >= 0) {
+        console.note(
+            "cairn: argument %d is not text in %s, the encoding of the locale; in a key or value, write bytes as \\xHH or use --hex"
+                .formatted(i + 1, System.getProperty("native.encoding")));
+        return Exit.USAGE;
+      }
     }
-    return run(console, restored);
+    return run(console, args);
   }
 
   /// Runs the command line and returns its exit code.

@@ -179,14 +179,18 @@ final class CommandLineFaultsTest {
 
   @Test
   @EnabledOnOs(OS.LINUX)
-  void argumentsKeepTheirBytesInTheCLocale() throws IOException, InterruptedException {
-    assertThat(putInTheCLocale("\\303\\251")).isEqualTo("0 ");
+  void anArgumentKeepsItsBytesOrIsRefused() throws IOException, InterruptedException {
+    assertThat(put("C.UTF-8", "\\303\\251")).isEqualTo("0 ");
     assertThat(cluster.client().raw().get("é")).contains("v");
-    assertThat(putInTheCLocale("\\351")).startsWith("2 cairn: argument 3").contains("\\xHH");
+    assertThat(put("C.UTF-8", "\\351"))
+        .startsWith("2 cairn: argument 3")
+        .contains("UTF-8", "\\xHH");
+    assertThat(put("C", "\\303\\251")).startsWith("2 cairn: argument 3").contains("locale");
   }
 
   /// The exit code and the output.
-  private static String putInTheCLocale(String octalKey) throws IOException, InterruptedException {
+  private static String put(String locale, String octalKey)
+      throws IOException, InterruptedException {
     var builder =
         new ProcessBuilder(
             "sh",
@@ -198,7 +202,7 @@ final class CommandLineFaultsTest {
             System.getProperty("java.class.path"),
             octalKey,
             cluster.pdAddresses());
-    builder.environment().put("LC_ALL", "C");
+    builder.environment().put("LC_ALL", locale);
     builder.environment().remove("JAVA_TOOL_OPTIONS");
     var process = builder.redirectErrorStream(true).start();
     var output = new String(process.getInputStream().readAllBytes(), UTF_8);

@@ -222,6 +222,15 @@ final class LauncherTest {
   }
 
   @Test
+  void theJvmGetsAUtf8Locale() throws IOException, InterruptedException {
+    javaHome("25");
+    box.script("25/bin/java", "echo $LC_ALL");
+    box.succeeds("cairn", "build");
+    box.set("LC_ALL", "C");
+    assertThat(box.succeeds("cairn", "raw").lines()).containsExactly("C.UTF-8");
+  }
+
+  @Test
   void aStoreKeepsTheProcessIdOfTheLauncher() throws IOException, InterruptedException {
     javaHome("25");
     box.script("25/bin/java", "echo $$");

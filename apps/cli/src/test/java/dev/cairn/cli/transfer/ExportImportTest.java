@@ -304,6 +304,8 @@ final class ExportImportTest {
       strings = {
         "key, value\nform, \"é,\n\"\"b\"\"\"",
         "\ufeffsep=;\r\nValue;Key;\r\n\"é,\n\"\"b\"\"\";form;\r\n;;\r\n",
+        "\nUsers, March\r\n;\r\n\r\nkey;value\r\nform;\"é,\n\"\"b\"\"\"\r\n",
+        ",\n\"Keys; values, all\",\nExported today,\n,\n\"key\",\"value\"\nform,\"é,\n\"\"b\"\"\"",
         "key\tvalue\texpires_at\rform\t\"é,\n\"\"b\"\"\"\t\r",
         "\n[\n{\"key\": \"form\",\n\"value\": \"é,\\n\\\"b\\\"\"}\n]"
       })
@@ -311,6 +313,18 @@ final class ExportImportTest {
     v1.cluster().client().raw().delete("form");
     assertThat(v1.run(0, "import --raw", input)).contains("1 pairs");
     assertThat(v1.cluster().client().raw().get("form")).contains("é,\n\"b\"");
+  }
+
+  @Test
+  void aTitleIsSkippedWithAWarningButDataAboveTheHeaderIsRefused() {
+    assertThat(v1.run(0, "import --raw", "Users\n\nkey\tvalue\ntitled\t1\n"))
+        .contains("warning: line 1 is skipped as a title", "1 pairs");
+    assertThat(v1.run(1, "import --raw", "Users\n\nkey,value\na,1,2\n"))
+        .contains("line 4: column 3");
+    assertThat(v1.run(1, "import --raw", "Users\na,1\nkey,value\nb,2\n"))
+        .contains("line 2: expected CSV with the header");
+    assertThat(v1.run(1, "import --raw", "a\nb\n"))
+        .contains("line 1: expected CSV with the header");
   }
 
   @Test

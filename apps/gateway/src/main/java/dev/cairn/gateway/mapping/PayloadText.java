@@ -1,10 +1,9 @@
 package dev.cairn.gateway.mapping;
 
 import com.google.common.base.CharMatcher;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/// Reads a payload as text: UTF-8, or UTF-16 with a byte order mark.
+/// Reads a payload as UTF-8 text.
 final class PayloadText {
   private static final char BYTE_ORDER_MARK = 0xFEFF;
   private static final char REPLACEMENT = 0xFFFD;
@@ -16,13 +15,7 @@ final class PayloadText {
 
   /// Without a byte order mark and padding. Invalid bytes are replaced, for [#checked] to find.
   static String of(byte[] payload) {
-    int mark = payload.length < 2 ? 0 : ByteBuffer.wrap(payload).getChar();
-    var text =
-        new String(
-            payload,
-            mark == BYTE_ORDER_MARK || mark == 0xFFFE
-                ? StandardCharsets.UTF_16
-                : StandardCharsets.UTF_8);
+    var text = new String(payload, StandardCharsets.UTF_8);
     return PADDING.trimFrom(CharMatcher.is(BYTE_ORDER_MARK).trimLeadingFrom(text));
   }
 

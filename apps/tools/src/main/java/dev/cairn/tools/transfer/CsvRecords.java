@@ -3,12 +3,14 @@ package dev.cairn.tools.transfer;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.apache.commons.csv.CSVFormat;
 import org.apache.commons.csv.CSVParser;
 import org.apache.commons.csv.CSVRecord;
@@ -16,47 +18,81 @@ import org.jspecify.annotations.Nullable;
 
 /// Reads CSV whose header has the field names of an export, separated by commas, semicolons or
 /// tabs. Cells keep their spaces unless the header has one after a separator, and empty rows are
-/// skipped. So is a repeated header, as in files that were joined.
+/// skipped. So are a title above the header, and a repeated header, as in files that were joined.
 final class CsvRecords implements ImportRecords.Format {
   private static final int NAME_LENGTH_MAX = 64;
+  private static final int TITLE_LENGTH_MAX = 4096;
+  private static final int TITLE_ROWS_MAX = 10;
+  private static final Pattern HEADER_LINE =
+      Pattern.compile(
+          "(?im)^[,;\t\" ]*+(?:(?:%s)\\b[,;\t\" ]*+){2,5}$"
+              .formatted(String.join("|", ExportFormat.PAIR_FIELDS)));
 
   private final RecordText text;
   private final CSVParser parser;
   private final Iterator<CSVRecord> rows;
-  private final List<String> header;
-  private final List<String> columns;
   private final long firstLine;
   private final Consumer<String> warnings;
+  private List<String> header = List.of();
+  private List<String> columns = List.of();
   private long line;
 
   CsvRecords(String first, LineReader lines, Consumer<String> warnings) throws IOException {
     this.warnings = warnings;
     this.firstLine = lines.number();
-    this.text = new RecordText(first, lines);
+    var top = readToHeader(first, lines);
+    var found = HEADER_LINE.matcher(top);
+    var headerLine = found.find() ? found.group() : first;
+    this.text = new RecordText(top, lines);
     char separator =
-        (char) first.chars().filter(c -> ",;\t".indexOf(c) >= 0).findFirst().orElse(',');
+        (char) headerLine.chars().filter(c -> ",;\t".indexOf(c) >= 0).findFirst().orElse(',');
     this.parser =
         CSVFormat.RFC4180
             .builder()
             .setDelimiter(separator)
-            .setIgnoreSurroundingSpaces(first.contains(separator + " "))
+            .setIgnoreSurroundingSpaces(headerLine.contains(separator + " "))
             .get()
             .parse(text);
     this.rows = parser.iterator();
-    if (first.startsWith("sep=")) {
-      var _ = nextRow();
+  }
+
+  /// The lines up to the header, which shows the separator.
+  private static String readToHeader(String first, LineReader lines) throws IOException {
+    var top = new StringBuilder(first);
+    @Nullable String last = first;
+    while (top.length() < TITLE_LENGTH_MAX
+        && !HEADER_LINE.matcher(last).find()
+        && (last = lines.next()) != null) {
+      top.append('\n').append(last);
     }
-    this.header = nextRow();
-    this.columns = names(header);
-    if (!isHeader(columns)) {
-      throw new IllegalArgumentException(
-          "expected CSV with the header key,value and no other columns, or JSON like "
-              + ExportFormat.EXAMPLE);
+    return top.toString();
+  }
+
+  /// A title has one cell. A row with more may be data, so it is not skipped.
+  private void readHeader() throws IOException {
+    var titles = new ArrayList<Long>();
+    for (header = nextRow(); !isHeader(names(header)); header = nextRow()) {
+      if (header.stream().filter(cell -> !cell.isBlank()).count() != 1
+          || titles.size() == TITLE_ROWS_MAX) {
+        line = header.isEmpty() ? firstLine : line;
+        throw new IllegalArgumentException(
+            "expected CSV with the header key,value and no other columns, or JSON like "
+                + ExportFormat.EXAMPLE
+                + "; a title above the header must be one cell");
+      }
+      if (!header.getFirst().startsWith("sep=")) {
+        titles.add(line);
+      }
     }
+    columns = names(header);
+    titles.forEach(title -> warnings.accept("line " + title + " is skipped as a title"));
   }
 
   @Override
   public @Nullable ExportLine next() throws IOException {
+    if (columns.isEmpty()) {
+      readHeader();
+    }
     var cells = nextRow();
     while (isRepeatedHeader(cells)) {
       warnings.accept(

@@ -77,6 +77,9 @@ public final class Codecs {
   ///
   /// A number that is declared as `Object` or `Number` keeps its exact value. An integer is read as
   /// a `Long` or `BigInteger`, and any other as a `Double` or `BigDecimal`.
+  ///
+  /// Jackson's annotations have no effect, so a record that hides a field with one, such as
+  /// `@JsonIgnore`, is read but not written.
   public static <T> Codec<T> json(Class<T> type) {
     return new JsonCodec<>(type);
   }

@@ -1,7 +1,9 @@
 package dev.cairn.client.typed;
 
+import com.google.common.primitives.Primitives;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
+import com.google.gson.JsonDeserializer;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.Strictness;
@@ -11,7 +13,11 @@ import com.google.gson.reflect.TypeToken;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonWriter;
 import java.io.IOException;
+import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.RecordComponent;
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -31,11 +37,42 @@ import java.util.Date;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// JSON through Gson, which gRPC brings anyway. Times are ISO 8601, and bytes are Base64.
 final class JsonCodec<T> implements Codec<T> {
+  private static final Pattern INTEGER = Pattern.compile("-?[0-9]+");
+
+  /// Matches the text of an annotation that keeps a field out of Jackson's output.
+  private static final Pattern JACKSON_HIDES =
+      Pattern.compile(
+          "\\.Json(Ignore(Type)?\\(true|(Ignore|Include)Properties\\(.*\\{\"|Property\\(.*=WRITE_ONLY)");
+
+  /// Gson would round or wrap a number that does not fit.
+  private static final Map<Class<?>, Function<BigDecimal, Number>> INTEGERS =
+      Map.of(
+          long.class, BigDecimal::longValueExact,
+          int.class, BigDecimal::intValueExact,
+          short.class, BigDecimal::shortValueExact,
+          byte.class, BigDecimal::byteValueExact);
+
+  private static final Map<Class<?>, Function<String, Object>> TIMES =
+      Map.ofEntries(
+          Map.entry(Instant.class, Instant::parse),
+          Map.entry(Duration.class, Duration::parse),
+          Map.entry(LocalDate.class, LocalDate::parse),
+          Map.entry(LocalTime.class, LocalTime::parse),
+          Map.entry(LocalDateTime.class, LocalDateTime::parse),
+          Map.entry(OffsetDateTime.class, OffsetDateTime::parse),
+          Map.entry(ZonedDateTime.class, ZonedDateTime::parse),
+          Map.entry(OffsetTime.class, OffsetTime::parse),
+          Map.entry(Period.class, Period::parse),
+          Map.entry(Year.class, Year::parse),
+          Map.entry(YearMonth.class, YearMonth::parse),
+          Map.entry(MonthDay.class, MonthDay::parse));
+
   private static final Gson GSON = gson();
 
   private final Class<T> type;
@@ -79,37 +116,48 @@ final class JsonCodec<T> implements Codec<T> {
 
   @SuppressWarnings("JavaUtilDate") // Gson's own format drops the milliseconds and the zone
   private static Gson gson() {
-    return JsonNumbers.keepExact(new GsonBuilder())
-        .setStrictness(Strictness.STRICT)
-        .enableComplexMapKeySerialization()
-        .serializeNulls()
-        .disableHtmlEscaping()
-        .registerTypeAdapter(
-            byte[].class,
-            JsonCodec.<byte[]>asText(
-                Base64.getDecoder()::decode, Base64.getEncoder()::encodeToString))
-        .registerTypeAdapter(
-            Date.class,
-            asText(text -> Date.from(Instant.parse(text)), date -> date.toInstant().toString()))
-        .registerTypeAdapter(Instant.class, asText(Instant::parse, Instant::toString))
-        .registerTypeAdapter(Duration.class, asText(Duration::parse, Duration::toString))
-        .registerTypeAdapter(LocalDate.class, asText(LocalDate::parse, LocalDate::toString))
-        .registerTypeAdapter(LocalTime.class, asText(LocalTime::parse, LocalTime::toString))
-        .registerTypeAdapter(
-            LocalDateTime.class, asText(LocalDateTime::parse, LocalDateTime::toString))
-        .registerTypeAdapter(
-            OffsetDateTime.class, asText(OffsetDateTime::parse, OffsetDateTime::toString))
-        .registerTypeAdapter(
-            ZonedDateTime.class, asText(ZonedDateTime::parse, ZonedDateTime::toString))
-        .registerTypeAdapter(OffsetTime.class, asText(OffsetTime::parse, OffsetTime::toString))
-        .registerTypeAdapter(Period.class, asText(Period::parse, Period::toString))
-        .registerTypeAdapter(Year.class, asText(Year::parse, Year::toString))
-        .registerTypeAdapter(YearMonth.class, asText(YearMonth::parse, YearMonth::toString))
-        .registerTypeAdapter(MonthDay.class, asText(MonthDay::parse, MonthDay::toString))
-        .registerTypeHierarchyAdapter(ZoneId.class, asText(ZoneId::of, ZoneId::getId))
-        .registerTypeAdapterFactory(new JsonOptionals())
+    var gson =
+        new GsonBuilder()
+            .setStrictness(Strictness.STRICT)
+            .setObjectToNumberStrategy(JsonCodec::readUntyped)
+            .setNumberToNumberStrategy(JsonCodec::readUntyped)
+            .enableComplexMapKeySerialization()
+            .serializeNulls()
+            .disableHtmlEscaping()
+            .registerTypeAdapter(
+                byte[].class,
+                JsonCodec.<byte[]>asText(
+                    Base64.getDecoder()::decode, Base64.getEncoder()::encodeToString))
+            .registerTypeAdapter(
+                Date.class,
+                asText(text -> Date.from(Instant.parse(text)), date -> date.toInstant().toString()))
+            .registerTypeHierarchyAdapter(ZoneId.class, asText(ZoneId::of, ZoneId::getId));
+    TIMES.forEach((type, parse) -> gson.registerTypeAdapter(type, asText(parse, Object::toString)));
+    INTEGERS.forEach((type, narrow) -> {
+      JsonDeserializer<Number> exact =
+          (json, declared, context) -> {
+            try {
+              return narrow.apply(json.getAsBigDecimal());
+            } catch (ArithmeticException | NumberFormatException e) {
+              throw new JsonParseException("a number does not fit the type " + type, e);
+            }
+          };
+      gson.registerTypeAdapter(type, exact).registerTypeAdapter(Primitives.wrap(type), exact);
+    });
+    return gson.registerTypeAdapterFactory(new JsonOptionals())
         .registerTypeAdapterFactory(new StrictTypes())
         .create();
+  }
+
+  /// Each of Gson's `ToNumberPolicy` either rounds, or reads no integer as a `Long`.
+  private static Number readUntyped(JsonReader in) throws IOException {
+    var text = in.nextString();
+    if (INTEGER.matcher(text).matches()) {
+      var integer = new BigInteger(text);
+      return integer.bitLength() < Long.SIZE ? Long.valueOf(text) : integer;
+    }
+    var nearest = Double.valueOf(text);
+    return nearest.toString().equals(text) ? nearest : new BigDecimal(text);
   }
 
   private static <V> TypeAdapter<V> asText(Function<String, V> parse, Function<V, String> format) {
@@ -130,11 +178,7 @@ final class JsonCodec<T> implements Codec<T> {
   /// application's annotations.
   private static void check(Class<?> type) {
     if (type.isRecord() || type.isEnum()) {
-      boolean isAnnotated =
-          Stream.<AnnotatedElement>concat(Stream.of(type), Stream.of(type.getDeclaredFields()))
-              .flatMap(element -> Stream.of(element.getAnnotations()))
-              .anyMatch(annotation -> annotation.annotationType().getName().contains(".gson."));
-      if (isAnnotated) {
+      if (annotations(type).anyMatch(one -> one.annotationType().getName().contains(".gson."))) {
         throw new IllegalArgumentException(
             type.getName() + " has a Gson annotation; use Codec.of with your own Gson");
       }
@@ -142,6 +186,34 @@ final class JsonCodec<T> implements Codec<T> {
       throw new IllegalArgumentException(
           type.getName() + " is not a record; use Codec.of with your own JSON mapper");
     }
+  }
+
+  private static Stream<Annotation> annotations(Class<?> type) {
+    var accessors =
+        Stream.ofNullable(type.getRecordComponents())
+            .flatMap(Stream::of)
+            .map(RecordComponent::getAccessor);
+    return Stream.<Stream<? extends AnnotatedElement>>of(
+            Stream.of(type), Stream.of(type.getDeclaredFields()), accessors)
+        .flatMap(elements -> elements.flatMap(element -> Stream.of(element.getAnnotations())));
+  }
+
+  /// Values that are already stored stay readable.
+  private static <V> TypeAdapter<V> readOnly(TypeAdapter<V> record) {
+    return new TypeAdapter<V>() {
+      @Override
+      public void write(JsonWriter out, V value) {
+        throw new IllegalArgumentException(
+            value.getClass().getName()
+                + " hides a field from Jackson, but Codecs.json would store it; use Codec.of with"
+                + " your ObjectMapper, or JacksonCodecs");
+      }
+
+      @Override
+      public V read(JsonReader in) throws IOException {
+        return record.read(in);
+      }
+    }.nullSafe();
   }
 
   private static boolean isBuiltIn(Class<?> type) {
@@ -157,6 +229,12 @@ final class JsonCodec<T> implements Codec<T> {
     @Override
     public <V> @Nullable TypeAdapter<V> create(Gson gson, TypeToken<V> token) {
       check(token.getRawType());
+      if (token.getRawType().isRecord()
+          && annotations(token.getRawType())
+              .map(Object::toString)
+              .anyMatch(JACKSON_HIDES.asPredicate())) {
+        return readOnly(gson.getDelegateAdapter(this, token));
+      }
       if (!token.getRawType().isEnum()) {
         return null;
       }

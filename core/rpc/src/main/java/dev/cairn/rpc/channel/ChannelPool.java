@@ -80,7 +80,6 @@ public final class ChannelPool implements AutoCloseable {
   private final @Nullable SslContext sslContext;
   private final Map<ChannelKey, ManagedChannel> channels = new LinkedHashMap<>(16, 0.75f, true);
   private final List<ClientInterceptor> interceptors;
-  private final HostLookup hosts = HostLookup.ofSystem();
   private boolean isLoopbackOnly;
   private boolean closed;
 
@@ -201,17 +200,13 @@ public final class ChannelPool implements AutoCloseable {
 
   /// A store may advertise a host that only other languages' clients accept. It counts as
   /// unreachable.
-  @SuppressWarnings("deprecation") // The alternative registers a resolver for the whole JVM.
   private NettyChannelBuilder builderFor(HostPort target) {
     if (isLoopbackOnly) {
       var socket = new InetSocketAddress(InetAddress.getLoopbackAddress(), target.port());
       return NettyChannelBuilder.forAddress(socket).overrideAuthority(target.toString());
     }
     if (target.isValidTarget()) {
-      var builder = NettyChannelBuilder.forAddress(target.host(), target.port());
-      return HostLookup.canMove(target.host())
-          ? builder.nameResolverFactory(HostResolver.factory(target, hosts))
-          : builder;
+      return NettyChannelBuilder.forAddress(target.host(), target.port());
     }
     String reason = "cannot connect to " + target + "; " + HostPort.HOST_SYNTAX;
     return NettyChannelBuilder.forAddress("localhost", 0)
