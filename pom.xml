@@ -119,6 +119,7 @@
     <mariadb.version>3.5.11</mariadb.version>
     <sshd.version>2.20.1</sshd.version>
     <commons-csv.version>1.14.1</commons-csv.version>
+    <commons-io.version>2.20.0</commons-io.version>
     <operator-sdk.version>5.3.2</operator-sdk.version>
     <fabric8.version>7.6.1</fabric8.version>
     <bouncycastle.version>1.87</bouncycastle.version>

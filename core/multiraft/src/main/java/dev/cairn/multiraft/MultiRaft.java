@@ -154,8 +154,7 @@ public final class MultiRaft<C, R> implements AutoCloseable {
         persist,
         diskReader::execute,
         config.tick(),
-        config.hibernateTicks(),
-        config.settings());
+        config.hibernateTicks());
   }
 
   private PollerThread<C, R> pollerOf(long group) {

@@ -1,6 +1,5 @@
 package dev.cairn.multiraft;
 
-import dev.cairn.base.config.Settings;
 import dev.cairn.multiraft.group.PacingPolicy;
 import dev.cairn.raft.RaftConfig;
 import java.time.Duration;
@@ -20,5 +19,4 @@ public record MultiRaftConfig(
     RaftConfig raft,
     int hibernateTicks,
     int mailboxCapacity,
-    PacingPolicy pacing,
-    Settings settings) {}
+    PacingPolicy pacing) {}

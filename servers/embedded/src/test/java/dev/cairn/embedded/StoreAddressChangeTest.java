@@ -76,9 +76,7 @@ final class StoreAddressChangeTest {
     var host = "127.0.0.1";
     var config =
         StoreServerConfig.DEFAULT
-            .withServer(
-                StoreServerConfig.Server.DEFAULT.at(
-                    new HostPort(host, port), new HostPort(host, 0)))
+            .withAddresses(new HostPort(host, port), new HostPort(host, 0))
             .withPdEndpoints(List.of(pd.clientAddress()))
             .withDataDir(dir.resolve(name));
     stores.put(name, StoreServer.start(env, eventLoops, StoreServer.plan(config), config));

@@ -1,7 +1,7 @@
 package dev.cairn.server;
 
 import dev.cairn.engine.rocks.RocksEngine;
-import dev.cairn.server.config.ComponentConfigs;
+import dev.cairn.server.config.EngineConfigs;
 import dev.cairn.server.config.StoreServerConfig;
 import dev.cairn.server.memory.MemoryPlan;
 
@@ -19,7 +19,7 @@ final class EngineOptionsUpdater implements AutoCloseable {
 
   synchronized void update(StoreServerConfig config) {
     if (!closed) {
-      engine.reconfigure(ComponentConfigs.engine(config, memory));
+      engine.reconfigure(EngineConfigs.engine(config, memory));
     }
   }
 

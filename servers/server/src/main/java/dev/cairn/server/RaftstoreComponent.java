@@ -5,21 +5,22 @@ import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.multiraft.transport.AddressBook;
 import dev.cairn.multiraft.transport.ByteRateLimiter;
 import dev.cairn.multiraft.transport.grpc.GrpcTransport;
+import dev.cairn.multiraft.transport.grpc.LinkConfig;
 import dev.cairn.multiraft.transport.grpc.RaftReceiver;
 import dev.cairn.multiraft.transport.grpc.Recipient;
 import dev.cairn.multiraft.transport.grpc.SnapshotLimits;
 import dev.cairn.mvcc.replica.ReplicaReadLockChecker;
 import dev.cairn.rpc.placement.PdClient;
 import dev.cairn.server.admission.SnapshotRate;
-import dev.cairn.server.config.ComponentConfigs;
+import dev.cairn.server.config.LiveSettings;
 import dev.cairn.server.corruption.CorruptFileRepair;
-import dev.cairn.server.corruption.Scrubber;
 import dev.cairn.server.extension.Teardown;
 import dev.cairn.server.grpc.InFlightRequests;
 import dev.cairn.server.pd.GcSafePointSource;
 import dev.cairn.server.pd.PdAddressBook;
 import dev.cairn.server.pd.RequestCounts;
 import dev.cairn.store.Store;
+import dev.cairn.store.StoreConfig;
 import dev.cairn.store.pd.PdGateway;
 import java.io.IOException;
 import java.time.Duration;
@@ -68,7 +69,7 @@ final class RaftstoreComponent implements AutoCloseable {
               dependencies.cluster().channels(),
               snapshots.rateLimiter(),
               env,
-              ComponentConfigs.links(settings::get));
+              links(settings));
       opened.push("Raft transport", transport::close);
       store =
           new Store(
@@ -80,7 +81,7 @@ final class RaftstoreComponent implements AutoCloseable {
                   transport,
                   dependencies.placement(),
                   context.onFatal()),
-              ComponentConfigs.store(settings::get, context.memory()));
+              StoreConfig.of(settings.tables(), context.memory().backlog()));
       opened.push("store", store::close);
       store.setReadGuard(new ReplicaReadLockChecker(dependencies.txn().locks()));
       transport.attach(store.inbound());
@@ -113,6 +114,15 @@ final class RaftstoreComponent implements AutoCloseable {
     }
   }
 
+  private static LinkConfig links(LiveSettings settings) {
+    var config = settings.get();
+    return new LinkConfig(
+        store -> settings.get().replication().bandwidthTo(store),
+        config.replication().retryInterval(),
+        config.replication().maxRetryInterval(),
+        !config.server().grpcCompressionType().equals("none"));
+  }
+
   /// Finds the cluster's other stores.
   static AddressBook addressBook(ServerContext context, PdClient pd, TransactionComponent txn) {
     return new PdAddressBook(
@@ -124,7 +134,7 @@ final class RaftstoreComponent implements AutoCloseable {
     var updater =
         new BlobFileUpdater(
             dependencies.storage().engine(),
-            context.config().extension().rocksdb().minBlobSize().bytes(),
+            context.config().rocksdb().minBlobSize().bytes(),
             dependencies.placement()::formatLevel,
             context.unwatchedEnv().loops().open("blob-files", context.onFatal()));
     opened.push("blob file updater", updater::close);
@@ -132,14 +142,13 @@ final class RaftstoreComponent implements AutoCloseable {
 
   private static void startRepair(
       ServerContext context, StorageComponent storage, Store store, Teardown opened) {
-    Supplier<Scrubber.Limits> limits =
-        () -> {
-          var disk = context.settings().get().disk();
-          return new Scrubber.Limits(disk.scrubBytesPerSec().bytes(), disk.scrubInterval());
-        };
     var repair =
         new CorruptFileRepair(
-            storage.dataFiles(), store, limits, context.unwatchedEnv(), context.onFatal());
+            storage.dataFiles(),
+            store,
+            context.settings().tables(),
+            context.unwatchedEnv(),
+            context.onFatal());
     opened.push("corrupt file repair", repair::close);
     repair.register(context.metrics());
   }

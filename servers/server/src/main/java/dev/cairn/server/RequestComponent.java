@@ -1,6 +1,5 @@
 package dev.cairn.server;
 
-import dev.cairn.base.config.Settings;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.env.QueueLoad;
 import dev.cairn.engine.replicated.DiskUsage;
@@ -12,7 +11,6 @@ import dev.cairn.rpc.placement.BreakClient;
 import dev.cairn.server.admission.MemoryAdmission;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.admission.StoreAdmission;
-import dev.cairn.server.config.ComponentConfigs;
 import dev.cairn.server.extension.OpenExtensions;
 import dev.cairn.server.extension.RequestPaths;
 import dev.cairn.server.extension.StoreContext;
@@ -23,9 +21,11 @@ import dev.cairn.server.grpc.StartupGate;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.Rpc;
 import dev.cairn.server.raw.RawRpcs;
+import dev.cairn.server.raw.RawRules;
 import dev.cairn.server.region.HealthFeedbackSource;
 import dev.cairn.server.region.RegionRpcs;
 import dev.cairn.server.txn.TxnRpcs;
+import dev.cairn.server.txn.TxnRules;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import java.io.IOException;
 import java.time.Duration;
@@ -81,19 +81,21 @@ final class RequestComponent {
 
   private static StoreContext extensionContext(
       ServerContext context, Dependencies dependencies, Teardown teardown) {
-    var config = context.config();
+    var storage = context.config().storage();
+    var messageMax = context.memory().messageMax();
     return new StoreContext(
         dependencies.handles().clusterId(),
         context.env(),
         context.unwatchedEnv(),
-        config.storage().dataDir(),
-        Settings.of(context.settings()::get),
+        storage.dataDir(),
+        context.settings().tables(),
         context.memory(),
         context.metrics(),
         context.gate(),
         () -> hasDiskSpace(context.gate()),
-        ComponentConfigs.rawRules(config, context.memory(), context.clusterClock()),
-        ComponentConfigs.txnRules(config, context.memory()),
+        new RawRules(
+            storage.rawFormat(), storage.maxKeySize().toInt(), messageMax, context.clusterClock()),
+        new TxnRules(storage.rawFormat(), storage.maxKeySize().toInt(), messageMax),
         dependencies.txn().handlerDependencies(),
         dependencies.handles().access(),
         teardown,

@@ -6,7 +6,6 @@ import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.multiraft.transport.AddressBook;
 import dev.cairn.rpc.channel.EventLoops;
-import dev.cairn.server.config.ComponentConfigs;
 import dev.cairn.server.extension.Teardown;
 import dev.cairn.server.grpc.InFlightRequests;
 import dev.cairn.server.pd.ScratchPlacement;
@@ -44,14 +43,12 @@ final class ScratchStore {
     level.raise(FormatLevel.SUPPORTED);
     txn = new TransactionComponent(context, handles.cluster(), storage.engine(), diskPool, level);
     teardown.push("transactions", txn::close);
-    var quota =
-        ComponentConfigs.requestQuota(
-            context.config(), context.memory(), context.env().clock(), context.shedLoad());
+    var quota = context.newRequestQuota();
     var requests =
         new RequestComponent(
             context,
             new RequestComponent.Dependencies(handles, txn, quota, diskPool, () -> 0),
-            StoreExtensions.forWarmUp(context.settings()),
+            StoreExtensions.forWarmUp(),
             teardown);
     var addresses = new StoreAddressCache(handles.cluster().pd());
     grpc =

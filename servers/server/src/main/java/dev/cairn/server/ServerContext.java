@@ -2,6 +2,7 @@ package dev.cairn.server;
 
 import dev.cairn.base.env.Env;
 import dev.cairn.base.tso.Timestamps;
+import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.admission.ShedLoad;
 import dev.cairn.server.config.LiveSettings;
 import dev.cairn.server.config.StoreServerConfig;
@@ -35,6 +36,12 @@ record ServerContext(
     Consumer<Throwable> onFatal,
     Consumer<RuntimeException> onRequestFailure,
     BooleanSupplier isWarm) {
+  /// The memory quota of requests in flight.
+  MemoryQuota newRequestQuota() {
+    long bytes = Math.min(config.server().inFlightMax().bytes(), memory.requests());
+    return new MemoryQuota("requests in flight on this store", bytes, env.clock(), shedLoad);
+  }
+
   /// The earlier of `timestamp` and the store's own wall clock. Expired pairs are deleted only up
   /// to that, so that no single wrong clock destroys any.
   long capAtOwnClock(long timestamp) {

@@ -6,7 +6,6 @@ import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.net.status.RuntimeMetrics;
 import dev.cairn.rpc.channel.EventLoops;
 import dev.cairn.server.admission.MemoryQuota;
-import dev.cairn.server.config.ComponentConfigs;
 import dev.cairn.server.extension.OpenExtensions;
 import dev.cairn.server.extension.RunningStore;
 import dev.cairn.server.extension.StoreExtension;
@@ -65,9 +64,7 @@ final class ServingComponents {
     txn = new TransactionComponent(context, cluster, storage.engine(), diskPool, formatLevel);
     teardown.push("transactions", txn::close);
 
-    var quota =
-        ComponentConfigs.requestQuota(
-            context.config(), context.memory(), context.env().clock(), context.shedLoad());
+    var quota = context.newRequestQuota();
     var requests =
         new RequestComponent(
             context,

@@ -9,7 +9,7 @@ import dev.cairn.engine.raftlog.segment.SegmentRaftLog;
 import dev.cairn.engine.rocks.RocksEngine;
 import dev.cairn.net.access.BlockFile;
 import dev.cairn.net.recovery.StoreSurvey;
-import dev.cairn.server.config.ComponentConfigs;
+import dev.cairn.server.config.EngineConfigs;
 import dev.cairn.server.config.StoreServerConfig;
 import dev.cairn.server.recovery.Surveyor;
 import dev.cairn.store.split.SplitReplay;
@@ -27,8 +27,8 @@ public final class StoppedStore {
   public static StoreSurvey survey(Env env, Path path, EncryptionSettings settings) {
     var disk = env.disk();
     var config = StoreServerConfig.DEFAULT.withDataDir(path);
-    var engineDir = ComponentConfigs.engineDirectory(config);
-    var logDir = ComponentConfigs.raftLogDirectory(config);
+    var engineDir = config.storage().engineDirectory();
+    var logDir = config.raftLogDirectory();
     if (!disk.exists(engineDir)) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID, path + " is not the data directory of a store");
@@ -39,13 +39,11 @@ public final class StoppedStore {
           path + " keeps its Raft log elsewhere; start the store, which then reports by itself");
     }
     var memory = StoreServer.plan(config);
-    try (var encryption =
-            DataEncryption.load(env, ComponentConfigs.encryptedPaths(config), settings);
+    try (var encryption = DataEncryption.load(env, config.encryptedPaths(), settings);
         var dataDir = new DataDir(disk, path)) {
       var files = encryption.openUnconverted();
-      try (var engine =
-              RocksEngine.open(files, engineDir, ComponentConfigs.engine(config, memory));
-          var log = SegmentRaftLog.open(files, logDir, ComponentConfigs.raftLog(config, memory))) {
+      try (var engine = RocksEngine.open(files, engineDir, EngineConfigs.engine(config, memory));
+          var log = SegmentRaftLog.open(files, logDir, EngineConfigs.raftLog(config, memory))) {
         SplitReplay.run(engine, log);
         return new Surveyor(
                 engine,

@@ -8,7 +8,7 @@ import dev.cairn.engine.rocks.RepairableEngine;
 import dev.cairn.engine.rocks.RocksEngine;
 import dev.cairn.engine.rocks.SlowScanCompactor;
 import dev.cairn.net.limit.ConnectionLimit;
-import dev.cairn.server.config.ComponentConfigs;
+import dev.cairn.server.config.EngineConfigs;
 import dev.cairn.server.corruption.CorruptFileRepair;
 import dev.cairn.server.extension.Teardown;
 import dev.cairn.store.lifecycle.StoredData;
@@ -40,8 +40,8 @@ final class StorageComponent implements AutoCloseable {
       var repairable =
           RepairableEngine.open(
               context.env().disk(),
-              ComponentConfigs.engineDirectory(config),
-              ComponentConfigs.engine(config, memory),
+              config.storage().engineDirectory(),
+              EngineConfigs.engine(config, memory),
               CorruptFileRepair::isInUse);
       opened.push("engine", repairable::close);
       var rocks = repairable.engine();
@@ -58,8 +58,8 @@ final class StorageComponent implements AutoCloseable {
       var log =
           SegmentRaftLog.open(
               context.env().disk(),
-              ComponentConfigs.raftLogDirectory(config),
-              ComponentConfigs.raftLog(config, memory));
+              config.raftLogDirectory(),
+              EngineConfigs.raftLog(config, memory));
       opened.push("Raft log", log::close);
       SplitReplay.run(rocks, log);
       dataDir.checkRawFormat(config.storage().rawFormat(), () -> StoredData.exists(rocks, log));

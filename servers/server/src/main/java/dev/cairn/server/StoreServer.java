@@ -19,7 +19,6 @@ import dev.cairn.rpc.channel.HostPort;
 import dev.cairn.rpc.placement.ClusterTimeClient;
 import dev.cairn.rpc.placement.PdClient;
 import dev.cairn.server.admission.ShedLoad;
-import dev.cairn.server.config.ComponentConfigs;
 import dev.cairn.server.config.LiveSettings;
 import dev.cairn.server.config.StoreServerConfig;
 import dev.cairn.server.corruption.ReopenRequiredException;
@@ -41,7 +40,6 @@ import java.util.List;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -78,10 +76,7 @@ public final class StoreServer implements AutoCloseable {
   private StoreServer(Env env, MemoryPlan memory, LiveSettings settings, WarmUp warmUp) {
     var config = settings.get();
     this.encryption =
-        DataEncryption.load(
-            env,
-            ComponentConfigs.encryptedPaths(config),
-            config.extension().security().encryption());
+        DataEncryption.load(env, config.encryptedPaths(), config.security().encryption());
     this.unwatched = new Env(env.clock(), env.random(), encryption.disk(), env.loops());
     this.threads = new WatchedLoops(unwatched.loops(), unwatched.clock());
     this.warmUp = warmUp;
@@ -114,7 +109,7 @@ public final class StoreServer implements AutoCloseable {
     var server = new StoreServer(env, memory, settings, warmUp);
     var loops = EventLoops.open("grpc", settings.get().server().grpcConcurrency());
     server.teardown.push("event loops", loops::close);
-    return server.open(loops, null, /* waitsForPd= */ true, StoreExtensions.all(settings));
+    return server.open(loops, null, /* waitsForPd= */ true, StoreExtensions.all());
   }
 
   /// Starts a store that shares its process. The caller keeps ownership of `eventLoops`, and
@@ -133,7 +128,7 @@ public final class StoreServer implements AutoCloseable {
       MemoryPlan memory,
       StoreServerConfig config,
       @Nullable InetSocketAddress proxy) {
-    return start(env, eventLoops, memory, config, proxy, StoreExtensions::all);
+    return start(env, eventLoops, memory, config, proxy, StoreExtensions.all());
   }
 
   /// The same with other extensions.
@@ -143,10 +138,10 @@ public final class StoreServer implements AutoCloseable {
       MemoryPlan memory,
       StoreServerConfig config,
       @Nullable InetSocketAddress proxy,
-      Function<LiveSettings, List<StoreExtension.Provider>> extensions) {
+      List<StoreExtension.Provider> extensions) {
     var settings = LiveSettings.open(env.disk(), config, memory);
     return new StoreServer(env, memory, settings, new WarmUp(env, Duration.ZERO))
-        .open(eventLoops, proxy, /* waitsForPd= */ false, extensions.apply(settings));
+        .open(eventLoops, proxy, /* waitsForPd= */ false, extensions);
   }
 
   /// The hosts that the store's certificate must list.

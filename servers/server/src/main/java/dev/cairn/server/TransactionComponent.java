@@ -15,7 +15,6 @@ import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.read.LatestWriteCache;
 import dev.cairn.mvcc.read.LockedKeyFilter;
 import dev.cairn.mvcc.record.StoredKeys;
-import dev.cairn.server.config.ComponentConfigs;
 import dev.cairn.server.extension.Teardown;
 import dev.cairn.server.grpc.DeadlockDetector;
 import dev.cairn.server.grpc.DeadlockDetectorClient;
@@ -90,7 +89,7 @@ final class TransactionComponent implements AutoCloseable {
                   timers,
                   locks,
                   newest,
-                  ComponentConfigs.pessimisticLocks(config, memory),
+                  config.pessimisticTxn().limits(memory),
                   detectorClient,
                   pd::timestamp));
       detectorClient.attach(transactions);

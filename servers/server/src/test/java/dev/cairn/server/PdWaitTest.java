@@ -44,7 +44,7 @@ final class PdWaitTest {
   PdWaitTest(@TempDir Path root) {
     var base =
         StoreServerConfig.DEFAULT
-            .withServer(StoreServerConfig.Server.DEFAULT.at(new HostPort("127.0.0.1", 0), status))
+            .withAddresses(new HostPort("127.0.0.1", 0), status)
             .withPdEndpoints(List.of(pd.address()))
             .withDataDir(root);
     var timeout = "pd.call-timeout = \"" + CALL_TIMEOUT.toMillis() + "ms\"";

@@ -77,7 +77,7 @@ final class StallTriggersTest {
   private StoreServer start(String toml) {
     var config =
         ConfigBinder.bind(StoreServerConfig.DEFAULT, ConfigSource.toml("store.toml", toml))
-            .withServer(StoreServerConfig.Server.DEFAULT.at(ANY_PORT, ANY_PORT))
+            .withAddresses(ANY_PORT, ANY_PORT)
             .withPdEndpoints(List.of(pd.address()))
             .withDataDir(root);
     var memory = new MemoryPlan(2 * GIBIBYTE, GIBIBYTE / 4, GIBIBYTE / 4, GIBIBYTE);

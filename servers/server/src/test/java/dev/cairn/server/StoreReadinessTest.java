@@ -63,7 +63,7 @@ final class StoreReadinessTest {
   StoreReadinessTest(@TempDir Path root) throws IOException {
     config =
         StoreServerConfig.DEFAULT
-            .withServer(StoreServerConfig.Server.DEFAULT.at(ANY_PORT, ANY_PORT))
+            .withAddresses(ANY_PORT, ANY_PORT)
             .withPdEndpoints(List.of(pd.address()))
             .withDataDir(root.resolve("store"));
     store = start();

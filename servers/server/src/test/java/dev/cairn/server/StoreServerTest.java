@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
@@ -78,7 +79,7 @@ final class StoreServerTest {
 
   private StoreServerConfig config() {
     return StoreServerConfig.DEFAULT
-        .withServer(StoreServerConfig.Server.DEFAULT.at(ANY_PORT, ANY_PORT))
+        .withAddresses(ANY_PORT, ANY_PORT)
         .withPdEndpoints(List.of(pd.address()))
         .withDataDir(root.resolve("store"));
   }
@@ -89,7 +90,7 @@ final class StoreServerTest {
 
   private StoreServer startWith(List<StoreExtension.Provider> extensions) {
     return StoreServer.start(
-        env, eventLoops, StoreServer.plan(config()), config(), null, _ -> extensions);
+        env, eventLoops, StoreServer.plan(config()), config(), null, extensions);
   }
 
   private void assertStartRefused(StoreServerConfig config, ErrorCode code, String... texts) {
@@ -371,12 +372,9 @@ final class StoreServerTest {
   void aPortInUseIsReportedAndAllResourcesAreReleased() {
     try (var server = start()) {
       var elsewhere = config().withDataDir(root.resolve("other"));
-      var taken =
-          elsewhere.withServer(StoreServerConfig.Server.DEFAULT.at(server.address(), ANY_PORT));
+      var taken = elsewhere.withAddresses(server.address(), ANY_PORT);
       assertStartRefused(taken, ErrorCode.ADDRESS_IN_USE, server.address().toString(), "--addr");
-      var statusTaken =
-          elsewhere.withServer(
-              StoreServerConfig.Server.DEFAULT.at(ANY_PORT, server.statusAddress()));
+      var statusTaken = elsewhere.withAddresses(ANY_PORT, server.statusAddress());
       assertStartRefused(
           statusTaken,
           ErrorCode.ADDRESS_IN_USE,
@@ -422,23 +420,7 @@ final class StoreServerTest {
   @Test
   void anUnreachablePdIsReported() {
     pd.close();
-    var impatient =
-        new StoreServerConfig(
-            StoreServerConfig.DEFAULT.memoryUsageLimit(),
-            StoreServerConfig.DEFAULT.slowLogThreshold(),
-            config().server(),
-            config().storage(),
-            new StoreServerConfig.Pd(List.of(pd.address()), Duration.ofMillis(200)),
-            config().raftstore(),
-            config().coprocessor(),
-            config().split(),
-            config().raftEngine(),
-            config().rocksdb(),
-            config().readpool(),
-            config().pessimisticTxn(),
-            config().log(),
-            config().security(),
-            config().tracing());
+    var impatient = ConfigRecords.with(config(), "pd.call-timeout=200ms");
     assertStartRefused(impatient, ErrorCode.PD_UNREACHABLE, pd.address());
   }
 
@@ -461,9 +443,7 @@ final class StoreServerTest {
 
   @Test
   void aWildcardAddressRequiresAnAdvertiseAddress() {
-    var everywhere =
-        config()
-            .withServer(StoreServerConfig.Server.DEFAULT.at(new HostPort("0.0.0.0", 0), ANY_PORT));
+    var everywhere = config().withAddresses(new HostPort("0.0.0.0", 0), ANY_PORT);
     assertStartRefused(everywhere, ErrorCode.CONFIG_INVALID, "--advertise-addr");
   }
 }

@@ -30,7 +30,7 @@ final class StoreWarmUpTest {
     var warmUp = new WarmUp(env, Duration.ofMillis(1));
     var config =
         StoreServerConfig.DEFAULT
-            .withServer(StoreServerConfig.Server.DEFAULT.at(WarmUp.LISTEN, WarmUp.LISTEN))
+            .withAddresses(WarmUp.LISTEN, WarmUp.LISTEN)
             .withStorage(StoreServerConfig.DEFAULT.storage().withRawFormat(format))
             .withDataDir(directory);
     try (var pd = new FakePd();

@@ -22,6 +22,8 @@ import dev.cairn.multiraft.MultiRaft;
 import dev.cairn.multiraft.metrics.RaftstoreMetrics;
 import dev.cairn.multiraft.transport.Transport;
 import dev.cairn.multiraft.transport.TransportListener;
+import dev.cairn.store.config.ReadpoolSettings;
+import dev.cairn.store.config.ServerSettings;
 import dev.cairn.store.corruption.DamagedRegions;
 import dev.cairn.store.disk.DiskUsageTracker;
 import dev.cairn.store.flow.FlowControl;
@@ -145,7 +147,9 @@ public final class Store implements ReplicatedKv, AutoCloseable {
     var env = unmonitored.env();
     var remotes =
         new RemoteStoreTracker(env.clock(), StoreLiveness.timeout(config.multiRaft()).dividedBy(2));
-    this.health = new StoreHealth(id, env, config.disks(), remotes, this::fail);
+    this.health =
+        new StoreHealth(
+            id, env, config.settings(), config.logDir(), config.engineDir(), remotes, this::fail);
     var deps = unmonitored.monitoredBy(health);
     var engine = deps.engine();
     String name = "store-" + id;
@@ -168,7 +172,7 @@ public final class Store implements ReplicatedKv, AutoCloseable {
             services,
             config.multiRaft(),
             livenessLoop,
-            config.flush(),
+            services.raftstore().flushInterval(),
             maintenance::requestFlush,
             flow::debtPercent);
     this.ingestion =
@@ -212,15 +216,16 @@ public final class Store implements ReplicatedKv, AutoCloseable {
   private SnapshotManager openSnapshots(Dependencies deps, StoreConfig config) throws IOException {
     var disk = deps.env().disk();
     var root = config.dataDir().resolve(SNAPSHOT_DIR);
+    int readThreads = config.settings().get(ReadpoolSettings.class).maxThreadCount();
     return new SnapshotManager(
         new SnapshotBuilder(deps.engine(), disk),
         new SnapshotInstaller(deps.engine(), disk, root.resolve("apply")),
         deps.transport(),
         disk,
         root,
-        config.snapshotSendsMax(),
+        config.settings().get(ServerSettings.class).concurrentSendSnapLimit(),
         new SnapshotManager.Pools(
-            openPool(deps, "snap-gen", Math.max(1, config.readThreads() / 2)),
+            openPool(deps, "snap-gen", Math.max(1, readThreads / 2)),
             openPool(deps, "snap-apply", 1),
             openPool(deps, "background", BACKGROUND_THREADS)));
   }
@@ -233,10 +238,11 @@ public final class Store implements ReplicatedKv, AutoCloseable {
 
   private PeerServices createServices(Dependencies deps, StoreConfig config) {
     var loops = deps.env().loops();
+    var settings = config.settings();
+    var readpool = settings.get(ReadpoolSettings.class);
     return new PeerServices(
         id,
-        config.peer(),
-        config.multiRaft().settings(),
+        settings,
         deps.env().clock(),
         deps.engine(),
         deps.log(),
@@ -244,27 +250,31 @@ public final class Store implements ReplicatedKv, AutoCloseable {
         deps.pd(),
         multiRaft,
         regions,
-        new DiskUsageTracker(id, config.reserveBytes()),
+        new DiskUsageTracker(id, settings),
         loops.pool(
-            "store-" + id + "-read", config.readThreads(), config.readQueueMax(), this::fail),
+            "store-" + id + "-read", readpool.maxThreadCount(), readpool.maxTasks(), this::fail),
         this::runPreAdminHook,
         new StoreSafePoints(deps.engine()),
         health,
-        new SemiSync(id, config.semiSync(), health.remotes()),
+        new SemiSync(id, settings, health.remotes()),
         new WriteTrackers(deps.env().clock()));
   }
 
   private StoreTicker createTicker(Dependencies deps, StoreConfig config) {
     var heartbeats =
         new StoreHeartbeatReporter(
-            services, config.storeHeartbeat(), snapshots::sending, snapshots::installing, damaged);
+            services,
+            services.raftstore().pdStoreHeartbeatTickInterval(),
+            snapshots::sending,
+            snapshots::installing,
+            damaged);
     // A new store gets its first replicas while it warms up.
     var catchUp =
         new CatchUpMonitor(
             health, () -> (health.isWarm() || regionCount() == 0) && condition().isCaughtUp());
     health.onSample(_ -> catchUp.onSample());
     health.onSample(heartbeats::onSample);
-    var loadSplitter = new LoadSplitter(deps.env(), regions, multiRaft, config.load());
+    var loadSplitter = new LoadSplitter(deps.env(), regions, multiRaft, config.settings());
     var tasks =
         new StoreTicker.Dependencies(
             heartbeats,

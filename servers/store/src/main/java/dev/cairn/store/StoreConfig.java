@@ -1,49 +1,69 @@
 package dev.cairn.store;
 
+import dev.cairn.base.config.Settings;
 import dev.cairn.multiraft.MultiRaftConfig;
+import dev.cairn.multiraft.group.PacingPolicy;
+import dev.cairn.raft.RaftConfig;
+import dev.cairn.store.config.RaftEngineSettings;
+import dev.cairn.store.config.RaftstoreSettings;
+import dev.cairn.store.config.StorageSettings;
 import dev.cairn.store.flow.FlowLimits;
-import dev.cairn.store.health.DiskMonitorConfig;
-import dev.cairn.store.load.LoadSplitLimits;
-import dev.cairn.store.peer.PeerConfig;
-import dev.cairn.store.replication.SemiSyncConfig;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/// The configuration of a store. Values behind a supplier may change while the store runs.
+/// A store's settings, and the values derived from them that tests and the simulator replace.
 ///
-/// @param dataDir holds snapshots in transit; its disk's free space is monitored
-/// @param readThreads the threads that serve reads that had to wait
-/// @param readQueueMax the capacity of their queue
-/// @param storeHeartbeat the interval between store heartbeats to PD
-/// @param flush the longest interval between engine flushes, so that logs can be truncated and
-///   deletions reach the disk even without further writes
-/// @param snapshotSendsMax how many snapshots are built and sent concurrently
+/// @param engineDir a directory on the engine's disk, which is monitored
 /// @param backlogBytesMax writes are rejected while more than this waits to be persisted or
 ///   applied. The index of the Raft log may take as much heap.
-/// @param flow the thresholds of write flow control
-/// @param reserveBytes see [dev.cairn.store.disk.DiskUsageTracker]
-/// @param raftLogBytesMax above this Raft log size, the Regions with the oldest entries are
-///   compacted
-/// @param load the thresholds of load-based splits
-/// @param disks the thresholds of slow and hung disks
-/// @param semiSync the replication mode
-/// @param capacityBytes the disk space that the store may use; 0 for the whole disk
 public record StoreConfig(
-    Path dataDir,
+    Settings settings,
+    Path engineDir,
     MultiRaftConfig multiRaft,
-    PeerConfig peer,
-    int readThreads,
-    int readQueueMax,
-    Duration storeHeartbeat,
-    Duration flush,
-    int snapshotSendsMax,
-    long backlogBytesMax,
     Supplier<FlowLimits> flow,
-    LongSupplier reserveBytes,
-    long raftLogBytesMax,
-    Supplier<LoadSplitLimits> load,
-    DiskMonitorConfig disks,
-    Supplier<SemiSyncConfig> semiSync,
-    long capacityBytes) {}
+    long backlogBytesMax) {
+  private static final long UNCOMMITTED_BYTES_MAX = 64L << 20;
+  private static final long OUTPUT_BYTES_MAX = 8L << 20;
+
+  /// Well below the gRPC message limit of the smallest store.
+  private static final long APPEND_BYTES_MAX = 8L << 20;
+
+  public static StoreConfig of(Settings settings, long backlogBytesMax) {
+    return new StoreConfig(
+        settings,
+        settings.get(StorageSettings.class).engineDirectory(),
+        multiRaft(settings.get(RaftstoreSettings.class)),
+        () -> FlowLimits.of(settings),
+        backlogBytesMax);
+  }
+
+  private static MultiRaftConfig multiRaft(RaftstoreSettings raftstore) {
+    var raft =
+        new RaftConfig(
+            raftstore.raftElectionTimeoutTicks(),
+            raftstore.raftHeartbeatTicks(),
+            Math.min(raftstore.raftMaxSizePerMsg().bytes(), APPEND_BYTES_MAX),
+            raftstore.raftMaxInflightMsgs(),
+            UNCOMMITTED_BYTES_MAX,
+            OUTPUT_BYTES_MAX,
+            true,
+            true,
+            false);
+    return new MultiRaftConfig(
+        raftstore.storePoolSize(),
+        raftstore.applyPoolSize(),
+        raftstore.raftBaseTickInterval(),
+        raft,
+        raftstore.hibernateRegions() ? 2 * raftstore.raftElectionTimeoutTicks() : 0,
+        raftstore.notifyCapacity(),
+        new PacingPolicy.Adaptive(raftstore.proposalPauseMax()));
+  }
+
+  Path dataDir() {
+    return settings.get(StorageSettings.class).dataDir();
+  }
+
+  Path logDir() {
+    return settings.get(RaftEngineSettings.class).directory(settings.get(StorageSettings.class));
+  }
+}

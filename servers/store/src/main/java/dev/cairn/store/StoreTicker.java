@@ -6,12 +6,13 @@ import dev.cairn.base.env.Periodic;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.engine.replicated.DiskUsage;
+import dev.cairn.store.config.RaftEngineSettings;
+import dev.cairn.store.config.RaftstoreSettings;
 import dev.cairn.store.disk.DiskSpace;
 import dev.cairn.store.disk.DiskUsageTracker;
 import dev.cairn.store.flow.FlowControl;
 import dev.cairn.store.flow.FollowerFlowControl;
 import dev.cairn.store.heartbeat.StoreHeartbeatReporter;
-import dev.cairn.store.load.LoadSplitLimits;
 import dev.cairn.store.maintenance.RaftLogCollector;
 import dev.cairn.store.maintenance.RaftLogLimit;
 import dev.cairn.store.message.LogMessage;
@@ -44,6 +45,7 @@ final class StoreTicker implements AutoCloseable {
   private static final Duration RAFT_LOG_COUNT_INTERVAL = Duration.ofSeconds(5);
   private static final Duration PEER_REPORT_DELAY = Duration.ofSeconds(1);
   private static final Duration CONF_CHANGE_FLUSH_INTERVAL = Duration.ofSeconds(8);
+  private static final Duration LOAD_SPLIT_INTERVAL = Duration.ofSeconds(1);
   private static final Duration RECLAIM_INTERVAL = Duration.ofSeconds(30);
 
   private final long store;
@@ -77,7 +79,8 @@ final class StoreTicker implements AutoCloseable {
     this.env = storeDeps.env();
     this.engine = storeDeps.engine();
     this.raftLog = storeDeps.log();
-    this.logLimit = new RaftLogLimit(raftLog, config.raftLogBytesMax(), config.backlogBytesMax());
+    long logBytesMax = config.settings().get(RaftEngineSettings.class).purgeThreshold().bytes();
+    this.logLimit = new RaftLogLimit(raftLog, logBytesMax, config.backlogBytesMax());
     this.pd = storeDeps.pd();
     this.config = config;
     this.deps = deps;
@@ -95,7 +98,7 @@ final class StoreTicker implements AutoCloseable {
     Periodic.run(loop, RAFT_LOG_SIZE_INTERVAL, this::limitRaftLogSize);
     Periodic.run(loop, RAFT_LOG_COUNT_INTERVAL, this::limitRaftLogEntries);
     Periodic.run(loop, RECLAIM_INTERVAL, this::reclaim);
-    Periodic.run(loop, LoadSplitLimits.INTERVAL, deps.loadSplitter::check);
+    Periodic.run(loop, LOAD_SPLIT_INTERVAL, deps.loadSplitter::check);
     Periodic.run(loop, CONF_CHANGE_FLUSH_INTERVAL, deps.flushConfChanges);
     scheduleReceiptRotation();
   }
@@ -113,7 +116,7 @@ final class StoreTicker implements AutoCloseable {
   }
 
   private void limitRaftLogSize() {
-    var logDir = config.disks().logDir();
+    var logDir = config.logDir();
     var space =
         logDir.startsWith(config.dataDir())
             ? new DiskSpace(space().available(), space().total())
@@ -148,7 +151,8 @@ final class StoreTicker implements AutoCloseable {
         statistics.getOrDefault("sst_bytes", 0L)
             + statistics.getOrDefault("blob_bytes", 0L)
             + raftLog.diskBytes();
-    var space = measureSpace(config.dataDir()).limitedTo(config.capacityBytes(), used);
+    long capacity = config.settings().get(RaftstoreSettings.class).capacity().bytes();
+    var space = measureSpace(config.dataDir()).limitedTo(capacity, used);
     var before = deps.disk.localUsage();
     deps.disk.updateLocalSpace(space.available(), space.total());
     var now = deps.disk.localUsage();
@@ -164,7 +168,8 @@ final class StoreTicker implements AutoCloseable {
               switch (now) {
                 case NORMAL -> "disk space recovered; writes are accepted again";
                 case ALMOST_FULL ->
-                    "disk almost full; writes that add data are rejected, deletes are accepted; free disk space";
+                    "disk almost full; writes that add data are rejected, deletes are accepted;"
+                        + " free disk space";
                 case ALREADY_FULL ->
                     "disk full; client writes and replication are rejected; free disk space";
               });

@@ -152,7 +152,7 @@ final class RecoveryFlags {
     var sources =
         ConfigSourceBuilder.read(storeConfig, "--store-config").toArray(ConfigSource[]::new);
     var config = TikvDialect.INSTANCE.bind(StoreServerConfig.DEFAULT, new ArrayList<>(), sources);
-    var encryption = config.extension().security().encryption();
+    var encryption = config.security().encryption();
     return storeDirs.stream()
         .map(dir -> StoppedStore.survey(SystemEnv.create(), dir, encryption))
         .toList();

@@ -1,14 +1,23 @@
 package dev.cairn.cli.server;
 
+import static org.apache.commons.io.ByteOrderMark.UTF_16BE;
+import static org.apache.commons.io.ByteOrderMark.UTF_16LE;
+import static org.apache.commons.io.ByteOrderMark.UTF_8;
+
 import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import org.apache.commons.io.input.BOMInputStream;
 import org.jspecify.annotations.Nullable;
 
 /// Collects a server's configuration sources: an optional TOML file, overridden by flags.
@@ -24,15 +33,32 @@ public final class ConfigSourceBuilder {
       return List.of();
     }
     try {
-      var name = file.toString();
-      return List.of(
-          ConfigSource.toml(name, ConfigEncoding.decode(name, Files.readAllBytes(file))));
+      return List.of(ConfigSource.toml(file.toString(), readText(file)));
     } catch (NoSuchFileException missing) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID, flag + " " + file + " does not exist", missing);
     } catch (IOException failed) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID, flag + " " + file + " cannot be read: " + failed);
+    }
+  }
+
+  /// Reads UTF-8, or what a byte order mark names. Bytes that do not fit are refused, because a
+  /// guess could change a path or a label.
+  private static String readText(Path file) throws IOException {
+    var marked = BOMInputStream.builder().setByteOrderMarks(UTF_8, UTF_16LE, UTF_16BE);
+    try (var in = marked.setInputStream(Files.newInputStream(file)).get()) {
+      var charset = Charset.forName(Objects.requireNonNullElse(in.getBOMCharsetName(), "UTF-8"));
+      var bytes = ByteBuffer.wrap(in.readAllBytes());
+      try {
+        return charset.newDecoder().decode(bytes).toString();
+      } catch (CharacterCodingException undecodable) {
+        var line = 1 + charset.decode(bytes.flip()).chars().filter(c -> c == '\n').count();
+        throw new CairnException(
+            ErrorCode.CONFIG_INVALID,
+            file + ":" + line + ": the file is not " + charset + "; save it as UTF-8",
+            undecodable);
+      }
     }
   }
 

@@ -17,7 +17,7 @@ public final class ListenAddresses {
   private ListenAddresses() {}
 
   public static void check(StoreServerConfig store, PlaintextCheck check) {
-    if (store.security().tls().isOn() || isAllowed(store.extension().security().allowPlaintext())) {
+    if (store.security().tls().isOn() || isAllowed(store.security().allowPlaintext())) {
       return;
     }
     var server = store.server();

@@ -27,6 +27,7 @@ import dev.cairn.rpc.channel.HostPort;
 import dev.cairn.rpc.placement.PdClient;
 import dev.cairn.server.StoreServer;
 import dev.cairn.server.config.StoreServerConfig;
+import dev.cairn.store.config.StorageSettings;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -77,8 +78,8 @@ final class FullBackupFixture implements AutoCloseable {
   StoreServer addStore(Env storeEnv) {
     var config =
         StoreServerConfig.DEFAULT
-            .withServer(StoreServerConfig.Server.DEFAULT.at(ANY_PORT, ANY_PORT))
-            .withStorage(StoreServerConfig.Storage.DEFAULT.withRawFormat(format))
+            .withAddresses(ANY_PORT, ANY_PORT)
+            .withStorage(StorageSettings.DEFAULT.withRawFormat(format))
             .withPdEndpoints(List.of(pd.clientAddress()))
             .withDataDir(dir.resolve("store-" + stores.size()));
     stores.add(StoreServer.start(storeEnv, config));

@@ -85,7 +85,7 @@ final class LogBackupCommandTest {
         StoreServer.start(
             env,
             StoreServerConfig.DEFAULT
-                .withServer(StoreServerConfig.Server.DEFAULT.at(ANY_PORT, ANY_PORT))
+                .withAddresses(ANY_PORT, ANY_PORT)
                 .withPdEndpoints(List.of(pd.clientAddress()))
                 .withDataDir(dir.resolve("store-" + stores.size()))));
   }

@@ -98,7 +98,7 @@ final class RestoreFixture implements AutoCloseable {
         StoreServer.start(
             serverEnv,
             defaults
-                .withServer(StoreServerConfig.Server.DEFAULT.at(ANY_PORT, ANY_PORT))
+                .withAddresses(ANY_PORT, ANY_PORT)
                 .withPdEndpoints(List.of(pd.clientAddress()))
                 .withStorage(defaults.storage().withRawFormat(format))
                 .withDataDir(dir.resolve("store")));

@@ -102,7 +102,7 @@ final class CompactCtlTest {
 
   private StoreServerConfig storeConfig(PdServer pd) {
     return StoreServerConfig.DEFAULT
-        .withServer(StoreServerConfig.Server.DEFAULT.at(ANY_PORT, ANY_PORT))
+        .withAddresses(ANY_PORT, ANY_PORT)
         .withPdEndpoints(List.of(pd.clientAddress()))
         .withDataDir(dir.resolve("store"));
   }

@@ -49,7 +49,7 @@ final class SplitCtlTest {
         StoreServer.start(
             env,
             StoreServerConfig.DEFAULT
-                .withServer(StoreServerConfig.Server.DEFAULT.at(ANY_PORT, ANY_PORT))
+                .withAddresses(ANY_PORT, ANY_PORT)
                 .withPdEndpoints(List.of(pd.clientAddress()))
                 .withDataDir(dir.resolve("store")));
   }

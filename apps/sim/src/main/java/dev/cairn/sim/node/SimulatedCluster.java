@@ -1,5 +1,7 @@
 package dev.cairn.sim.node;
 
+import dev.cairn.base.config.ByteSize;
+import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.config.Settings;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.engine.raftlog.segment.SegmentRaftLogConfig;
@@ -15,14 +17,15 @@ import dev.cairn.sim.runtime.World;
 import dev.cairn.sim.trace.Trace;
 import dev.cairn.sim.trace.TraceEvent.Kind;
 import dev.cairn.store.StoreConfig;
+import dev.cairn.store.config.CoprocessorSettings;
+import dev.cairn.store.config.RaftEngineSettings;
+import dev.cairn.store.config.RaftstoreSettings;
+import dev.cairn.store.config.ReadpoolSettings;
+import dev.cairn.store.config.ReplicationSettings;
+import dev.cairn.store.config.ServerSettings;
+import dev.cairn.store.config.StorageSettings;
 import dev.cairn.store.flow.FlowLimits;
-import dev.cairn.store.health.DiskMonitorConfig;
-import dev.cairn.store.health.DiskThresholds;
-import dev.cairn.store.load.LoadSplitLimits;
 import dev.cairn.store.pd.RegionScheduleCommand;
-import dev.cairn.store.peer.PeerConfig;
-import dev.cairn.store.peer.SplitLimits;
-import dev.cairn.store.replication.SemiSyncConfig;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -144,46 +147,61 @@ public final class SimulatedCluster {
         raft,
         random.nextBoolean(0.3) ? 0 : 5 + random.nextInt(30),
         4096,
-        pollers == 1 && workers == 1 ? ALWAYS_PAUSE : PacingPolicy.NEVER,
-        Settings.DEFAULTS);
+        pollers == 1 && workers == 1 ? ALWAYS_PAUSE : PacingPolicy.NEVER);
   }
 
   StoreConfig storeConfig(Path home, int machine, RaftTimers timers) {
-    var replication = new SemiSyncConfig(semiSync, "zone-" + machine % 2, Duration.ofSeconds(1));
-    var tick = topology.tick();
-    var peer =
-        new PeerConfig(
-            timers.tick(),
-            timers.lease(),
-            tick.multipliedBy(40),
-            tick.multipliedBy(100),
-            tick.multipliedBy(60),
-            tick.multipliedBy(60),
-            tick.multipliedBy(5),
-            topology.logTrimEntries(),
-            256 << 10,
-            1 << 20,
-            true,
-            () -> SplitLimits.DEFAULT,
-            0,
-            false);
+    var settings =
+        Settings.defaultsWith(
+            raftstore(timers),
+            copy(
+                ServerSettings.class,
+                Map.of(
+                    "labels",
+                    Map.of("zone", "zone-" + machine % 2),
+                    "concurrentSendSnapLimit",
+                    SNAPSHOT_SENDS_MAX)),
+            copy(StorageSettings.class, Map.of("dataDir", home, "reserveSpace", ByteSize.ofMib(1))),
+            copy(CoprocessorSettings.class, Map.of("enableRegionBucket", false)),
+            copy(ReadpoolSettings.class, Map.of("maxTasks", 1024)),
+            copy(
+                RaftEngineSettings.class,
+                Map.of("purgeThreshold", ByteSize.ofBytes(topology.raftLogBytesMax()))),
+            copy(
+                ReplicationSettings.class,
+                Map.of(
+                    "mode",
+                    semiSync
+                        ? ReplicationSettings.Mode.SEMI_SYNC
+                        : ReplicationSettings.Mode.MAJORITY,
+                    "semiSyncTimeout",
+                    Duration.ofSeconds(1))));
     return new StoreConfig(
-        home,
-        multiRaftWith(timers),
-        peer,
-        2,
-        1024,
-        Duration.ofSeconds(3),
-        Duration.ofMinutes(1),
-        SNAPSHOT_SENDS_MAX,
-        BACKLOG_BYTES_MAX,
-        () -> FlowLimits.OFF,
-        () -> 1 << 20,
-        topology.raftLogBytesMax(),
-        () -> LoadSplitLimits.DEFAULT,
-        new DiskMonitorConfig(home.resolve("raft"), home, () -> DiskThresholds.DEFAULT),
-        () -> replication,
-        0);
+        settings, home, multiRaftWith(timers), () -> FlowLimits.OFF, BACKLOG_BYTES_MAX);
+  }
+
+  private RaftstoreSettings raftstore(RaftTimers timers) {
+    var tick = topology.tick();
+    return copy(
+        RaftstoreSettings.class,
+        Map.ofEntries(
+            Map.entry("raftBaseTickInterval", timers.tick()),
+            Map.entry("raftStoreMaxLeaderLease", timers.lease()),
+            // Only validation reads it, and that must accept the unsafe leases of mutants.
+            Map.entry("raftElectionTimeoutTicks", Integer.MAX_VALUE),
+            Map.entry("readTimeout", tick.multipliedBy(40)),
+            Map.entry("pdHeartbeatTickInterval", tick.multipliedBy(100)),
+            Map.entry("maxLeaderMissingDuration", tick.multipliedBy(60)),
+            Map.entry("maxPeerDownDuration", tick.multipliedBy(60)),
+            Map.entry("raftLogGcTickInterval", tick.multipliedBy(5)),
+            Map.entry("raftLogGcThreshold", topology.logTrimEntries()),
+            Map.entry("raftLogGcSizeLimit", ByteSize.ofKib(256)),
+            Map.entry("raftEntryMaxSize", ByteSize.ofMib(1)),
+            Map.entry("flushInterval", Duration.ofMinutes(1))));
+  }
+
+  private static <T extends Record> T copy(Class<T> table, Map<String, ?> changes) {
+    return ConfigRecords.copy(Settings.DEFAULTS.get(table), changes);
   }
 
   /// The run's common settings with a store's own timers.
@@ -207,8 +225,7 @@ public final class SimulatedCluster {
         raft,
         multiRaft.hibernateTicks(),
         multiRaft.mailboxCapacity(),
-        multiRaft.pacing(),
-        multiRaft.settings());
+        multiRaft.pacing());
   }
 
   /// Makes every store and PD member draw its Raft timers at each start. Call it before [#start].

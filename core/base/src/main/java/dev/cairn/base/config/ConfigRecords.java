@@ -35,12 +35,17 @@ public final class ConfigRecords {
     }
   }
 
-  private static Record override(Record table, String name, String pairs) {
+  private static <T extends Record> T override(T table, String name, String pairs) {
     var flags =
         ValueTypes.parsePairs(pairs).entrySet().stream()
             .map(pair -> new ConfigSource.Flag(name, pair.getKey(), pair.getValue()))
             .toList();
     return ConfigBinder.bind(table, ConfigSource.flags(flags));
+  }
+
+  /// A copy of `table` with the keys of `pairs`, which is `key=value,...` as in [Default].
+  public static <T extends Record> T with(T table, String pairs) {
+    return override(table, table.getClass().getSimpleName(), pairs);
   }
 
   private static String name(RecordComponent component) {

@@ -2,26 +2,27 @@ package dev.cairn.base.config;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Gives a package its own settings record, without the layers above it naming that record.
-/// Thread-safe.
+/// Gives a component the current record of its table, by the record's type. A component that reads
+/// it at each use follows online changes. Thread-safe.
 public final class Settings {
   /// The records that were looked up in one version of the configuration.
   private record Cache(Record config, Map<Class<?>, Record> records) {}
 
-  private record Empty() {}
+  private record Tables(List<Record> records) {}
 
-  /// Every key has its [Default]. For tests, the simulator and PD.
-  public static final Settings DEFAULTS = defaultsWith(new Empty());
+  /// Every key has its [Default]. For tests.
+  public static final Settings DEFAULTS = defaultsWith();
 
   private final Supplier<? extends Record> config;
   private final boolean usesDefaults;
-  private volatile Cache cache = new Cache(new Empty(), Map.of());
+  private volatile Cache cache = new Cache(new Tables(List.of()), Map.of());
 
   private Settings(Supplier<? extends Record> config, boolean usesDefaults) {
     this.config = config;
@@ -33,9 +34,10 @@ public final class Settings {
     return new Settings(config, false);
   }
 
-  /// Like [#DEFAULTS], except for one record.
-  public static Settings defaultsWith(Record record) {
-    return new Settings(() -> record, true);
+  /// Like [#DEFAULTS], except for the given tables.
+  public static Settings defaultsWith(Record... tables) {
+    var root = new Tables(List.of(tables));
+    return new Settings(() -> root, true);
   }
 
   /// The record in effect now. It costs one lookup in a map.
@@ -47,7 +49,12 @@ public final class Settings {
       cached = new Cache(current, new ConcurrentHashMap<>());
       cache = cached;
     }
-    return type.cast(cached.records.computeIfAbsent(type, unused -> find(current, type)));
+    var table = cached.records.get(type);
+    if (table == null) {
+      table = find(current, type);
+      cached.records.put(type, table);
+    }
+    return type.cast(table);
   }
 
   private Record find(Record root, Class<? extends Record> type) {
@@ -62,6 +69,9 @@ public final class Settings {
   }
 
   private static Stream<Record> withNested(@Nullable Object value) {
+    if (value instanceof Tables tables) {
+      return tables.records.stream().flatMap(Settings::withNested);
+    }
     return value instanceof Record record
         ? Stream.concat(
             Stream.of(record),

@@ -1,7 +1,6 @@
 package dev.cairn.engine.rocks;
 
 import dev.cairn.base.env.Disk;
-import dev.cairn.engine.ColumnFamily;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -16,7 +15,7 @@ final class IndexPartitioning {
   private IndexPartitioning() {}
 
   static boolean isNeeded(Disk disk, Path directory, RocksOptions options) {
-    long fileBytes = options.tuning().of(ColumnFamily.DEFAULT).fileBytes();
+    long fileBytes = options.settings().defaultcf().targetFileSizeBase().bytes();
     try {
       long files = disk.list(directory).stream().filter(name -> name.endsWith(".sst")).count();
       return files > CACHES_OF_DATA_MAX * options.blockCacheBytes() / fileBytes;

@@ -83,7 +83,7 @@ final class NativeOptions implements AutoCloseable {
     // strict, as a strict cache fails reads when it is full of pinned blocks, which are few.
     memtables = new WriteBufferManager(options.memtableBytes(), cache.cache());
     database = database(options, memtables, listener);
-    long rate = options.tuning().writeBytesPerSecond();
+    long rate = options.settings().rateBytesPerSec().bytes();
     rateLimiter = rate == 0 ? null : new RateLimiter(rate);
     if (rateLimiter != null) {
       database.setRateLimiter(rateLimiter);
@@ -141,9 +141,9 @@ final class NativeOptions implements AutoCloseable {
             .setParanoidChecks(true)
             .setAtomicFlush(!options.hasWal())
             .setListeners(List.of(listener))
-            .setMaxBackgroundJobs(options.backgroundJobsMax())
-            .setMaxSubcompactions(options.tuning().subcompactionsMax())
-            .setMaxOpenFiles(options.openFilesMax())
+            .setMaxBackgroundJobs(options.settings().maxBackgroundJobs())
+            .setMaxSubcompactions(options.settings().maxSubCompactions())
+            .setMaxOpenFiles(options.settings().maxOpenFiles())
             .setWriteBufferManager(memtables)
             .setBytesPerSync(MEBIBYTE)
             // A start replays the whole MANIFEST, which by default grows to 1 GiB.
@@ -167,7 +167,7 @@ final class NativeOptions implements AutoCloseable {
   }
 
   private ColumnFamilyOptions family(RocksOptions options, ColumnFamily name, BlockCache cache) {
-    var bloom = new BloomFilter(options.tuning().of(name).bloomBitsPerKey(), false);
+    var bloom = new BloomFilter(options.settings().of(name).bloomFilterBitsPerKey(), false);
     filters.add(bloom);
     var table =
         new BlockBasedTableConfig()
@@ -185,7 +185,10 @@ final class NativeOptions implements AutoCloseable {
       partition(table);
     }
     return family(
-        withCompactionTriggers(name, options.tuning().of(name).fileBytes()), table, options, name);
+        withCompactionTriggers(name, options.settings().of(name).targetFileSizeBase().bytes()),
+        table,
+        options,
+        name);
   }
 
   private static ColumnFamilyOptions family(
@@ -193,14 +196,18 @@ final class NativeOptions implements AutoCloseable {
       BlockBasedTableConfig table,
       RocksOptions options,
       ColumnFamily name) {
-    var tuning = options.tuning().of(name);
+    var tuning = options.settings().of(name);
     setChangeable(base, options, name);
-    var bottommost = tuning.bottommostCompression();
+    var bottommost = tuning.bottommost();
     if (bottommost != null) {
       base.setBottommostCompressionType(bottommost.type());
     }
     return base.setTableFormatConfig(table)
-        .setCompressionPerLevel(tuning.compression().stream().map(Compression::type).toList())
+        .setCompressionPerLevel(
+            tuning.compressionPerLevel().stream()
+                .map(Compression::named)
+                .map(Compression::type)
+                .toList())
         .setBlobCompressionType(BlobFileReader.COMPRESSION)
         .setMaxWriteBufferNumber(3)
         // Most keys that are read are not in a memtable; the filter avoids searching it.
@@ -231,19 +238,19 @@ final class NativeOptions implements AutoCloseable {
   /// Sets the options that an open database can change too.
   private static void setChangeable(
       MutableColumnFamilyOptionsInterface<?> target, RocksOptions options, ColumnFamily name) {
-    var tuning = options.tuning().of(name);
+    var tuning = options.settings().of(name);
     long memtable = options.memtableBytesOf(name);
     target.setWriteBufferSize(memtable);
     // Large enough for huge pages, if malloc uses them, as lookups access the arena randomly.
     target.setArenaBlockSize(Math.min(ARENA_BLOCK_BYTES_MAX, memtable / ARENA_BLOCKS));
-    target.setTargetFileSizeBase(tuning.fileBytes());
+    target.setTargetFileSizeBase(tuning.targetFileSizeBase().bytes());
     // Each compaction of level 0 rewrites the next level, which should therefore be about as large.
+    long baseBytes = tuning.maxBytesForLevelBase().bytes();
+    int trigger = tuning.level0FileNumCompactionTrigger();
     target.setMaxBytesForLevelBase(
-        tuning.baseLevelBytes() == 0
-            ? Math.max(BASE_LEVEL_BYTES_MIN, memtable * tuning.level0Trigger())
-            : tuning.baseLevelBytes());
-    target.setLevel0FileNumCompactionTrigger(tuning.level0Trigger());
-    var stalls = options.tuning().stalls();
+        baseBytes == 0 ? Math.max(BASE_LEVEL_BYTES_MIN, memtable * trigger) : baseBytes);
+    target.setLevel0FileNumCompactionTrigger(trigger);
+    var stalls = options.stalls();
     target.setLevel0SlowdownWritesTrigger(stalls.slowdownFiles());
     target.setLevel0StopWritesTrigger(stalls.stopFiles());
     target.setSoftPendingCompactionBytesLimit(stalls.slowdownBytes());

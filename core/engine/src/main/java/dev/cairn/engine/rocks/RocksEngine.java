@@ -557,7 +557,9 @@ public final class RocksEngine implements Engine {
         db.setOptions(families.of(family), NativeOptions.changeable(wanted, family));
       }
       db.setDBOptions(
-          MutableDBOptions.builder().setMaxBackgroundJobs(wanted.backgroundJobsMax()).build());
+          MutableDBOptions.builder()
+              .setMaxBackgroundJobs(wanted.settings().maxBackgroundJobs())
+              .build());
     } catch (RocksDBException e) {
       throw errors.of("change the options", e);
     }

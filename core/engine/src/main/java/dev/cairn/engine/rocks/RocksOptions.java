@@ -1,6 +1,8 @@
 package dev.cairn.engine.rocks;
 
+import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.engine.ColumnFamily;
+import java.util.Map;
 
 /// The resource limits and durability mode of a [RocksEngine].
 ///
@@ -9,16 +11,14 @@ import dev.cairn.engine.ColumnFamily;
 /// @param blockCacheBytes the block cache size
 /// @param memtableBytes the total memtable size that triggers a flush, charged to the block cache;
 ///   usage may double during a flush
-/// @param openFilesMax the maximum number of open files; -1 for no limit
-/// @param backgroundJobsMax the maximum number of concurrent flushes and compactions
-/// @param tuning the tuning of compactions and column families
+/// @param settings all else; its `write-buffer-limit` is not read
+/// @param stalls when RocksDB stalls writes
 public record RocksOptions(
     boolean hasWal,
     long blockCacheBytes,
     long memtableBytes,
-    int openFilesMax,
-    int backgroundJobsMax,
-    RocksTuning tuning) {
+    RocksdbSettings settings,
+    StallTriggers stalls) {
   private static final long MEBIBYTE = 1 << 20;
 
   public RocksOptions {
@@ -27,6 +27,8 @@ public record RocksOptions(
           "block cache (%d bytes) and memtables (%d bytes) must each be at least 1 MiB"
               .formatted(blockCacheBytes, memtableBytes));
     }
+    int openFilesMax = settings.maxOpenFiles();
+    int backgroundJobsMax = settings.maxBackgroundJobs();
     if ((openFilesMax < 32 && openFilesMax != -1) || backgroundJobsMax < 2) {
       throw new IllegalArgumentException(
           "open files (%d) must be at least 32 or -1, and background jobs (%d) at least 2"
@@ -45,9 +47,10 @@ public record RocksOptions(
         hasWal,
         blockCacheBytes,
         memtableBytes,
-        openFilesMax,
-        backgroundJobsMax,
-        RocksTuning.DEFAULT);
+        ConfigRecords.copy(
+            RocksdbSettings.DEFAULT,
+            Map.of("maxOpenFiles", openFilesMax, "maxBackgroundJobs", backgroundJobsMax)),
+        StallTriggers.DEFAULT);
   }
 
   /// Options without a write-ahead log, for a store, which relies on its Raft log.
@@ -62,18 +65,17 @@ public record RocksOptions(
 
   /// A copy with another block cache size.
   public RocksOptions withBlockCacheBytes(long bytes) {
-    return new RocksOptions(hasWal, bytes, memtableBytes, openFilesMax, backgroundJobsMax, tuning);
+    return new RocksOptions(hasWal, bytes, memtableBytes, settings, stalls);
   }
 
   /// A copy with another memtable size.
   public RocksOptions withMemtableBytes(long bytes) {
-    return new RocksOptions(
-        hasWal, blockCacheBytes, bytes, openFilesMax, backgroundJobsMax, tuning);
+    return new RocksOptions(hasWal, blockCacheBytes, bytes, settings, stalls);
   }
 
   /// The size of one memtable of `family`.
   public long memtableBytesOf(ColumnFamily family) {
-    long wanted = tuning.of(family).memtableBytes();
+    long wanted = settings.of(family).writeBufferSize().bytes();
     return Math.clamp(wanted == 0 ? memtableBytes / 2 : wanted, MEBIBYTE, memtableBytes);
   }
 

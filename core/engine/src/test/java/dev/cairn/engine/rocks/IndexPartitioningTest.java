@@ -3,7 +3,6 @@ package dev.cairn.engine.rocks;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.env.SystemEnv;
-import dev.cairn.engine.ColumnFamily;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +17,7 @@ final class IndexPartitioningTest {
     var options = RocksOptions.withoutWal();
     assertThat(IndexPartitioning.isNeeded(disk, directory.resolve("new"), options)).isFalse();
 
-    long fileBytes = options.tuning().of(ColumnFamily.DEFAULT).fileBytes();
+    long fileBytes = options.settings().defaultcf().targetFileSizeBase().bytes();
     for (long bytes = fileBytes; bytes <= 4 * options.blockCacheBytes(); bytes += fileBytes) {
       Files.createFile(directory.resolve(bytes + ".sst"));
     }

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Compaction;
@@ -17,7 +18,6 @@ import dev.cairn.engine.WriteBatch;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -216,8 +216,11 @@ final class PiledUpDeletesTest {
     put(DEFAULT, 0, KEYS);
     engine.close();
     // At this rate the compaction takes about a minute.
-    var slow = new RocksTuning(1, 64 << 10, Map.of());
-    engine = RocksEngine.open(directory, new RocksOptions(false, 8 << 20, 8 << 20, 64, 2, slow));
+    var slow =
+        ConfigRecords.with(RocksdbSettings.DEFAULT, "rate-bytes-per-sec=64KiB,max-open-files=64");
+    engine =
+        RocksEngine.open(
+            directory, new RocksOptions(false, 8 << 20, 8 << 20, slow, StallTriggers.DEFAULT));
     var compaction = engine.compaction(DEFAULT, KeyRange.ALL, Compaction.Options.DEFAULT);
     var completed = CompletableFuture.supplyAsync(compaction::run);
     await()

@@ -4,6 +4,7 @@ import static dev.cairn.engine.ColumnFamily.DEFAULT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.engine.ColumnFamily;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -81,9 +81,10 @@ final class RocksReconfigureTest {
 
   @Test
   void compactionSettingsReachRocksDb() throws IOException {
-    var tuning = new RocksTuning(1, 0, Map.of(), StallTriggers.above(50, 0));
+    var settings = ConfigRecords.with(RocksdbSettings.DEFAULT, "max-background-jobs=5");
     try (var engine = RocksEngine.open(directory, RocksOptions.withoutWal())) {
-      engine.reconfigure(new RocksOptions(false, 64 * MIB, 16 * MIB, 512, 5, tuning));
+      engine.reconfigure(
+          new RocksOptions(false, 64 * MIB, 16 * MIB, settings, StallTriggers.above(50, 0)));
     }
     try (var files = Files.list(directory)) {
       var newest =

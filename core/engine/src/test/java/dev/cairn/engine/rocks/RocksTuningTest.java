@@ -2,7 +2,8 @@ package dev.cairn.engine.rocks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.engine.ColumnFamily;
+import dev.cairn.base.config.ByteSize;
+import dev.cairn.base.config.ConfigRecords;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,10 +18,29 @@ final class RocksTuningTest {
   @Test
   void onlyTheTunedFamilyChanges(@TempDir Path directory) throws IOException {
     var family =
-        new FamilyTuning(
-            List.of(Compression.SNAPPY), Compression.ZSTD, 14, 3 << 20, 5 << 20, 7 << 20, 2);
-    var tuning = new RocksTuning(3, 10 << 20, Map.of(ColumnFamily.WRITE, family));
-    RocksEngine.open(directory, new RocksOptions(false, 16 << 20, 8 << 20, -1, 2, tuning)).close();
+        new FamilySettings(
+            List.of("snappy"),
+            "zstd",
+            14,
+            ByteSize.ofMib(3),
+            ByteSize.ofMib(5),
+            ByteSize.ofMib(7),
+            2);
+    var settings =
+        ConfigRecords.copy(
+            RocksdbSettings.DEFAULT,
+            Map.of(
+                "maxSubCompactions",
+                3,
+                "rateBytesPerSec",
+                ByteSize.ofMib(10),
+                "maxOpenFiles",
+                -1,
+                "writecf",
+                family));
+    RocksEngine.open(
+            directory, new RocksOptions(false, 16 << 20, 8 << 20, settings, StallTriggers.DEFAULT))
+        .close();
     String options;
     try (var files = Files.list(directory)) {
       options =

@@ -1,6 +1,5 @@
 package dev.cairn.multiraft.group;
 
-import dev.cairn.base.config.Settings;
 import dev.cairn.base.env.Clock;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.multiraft.apply.ApplyWorker;
@@ -28,5 +27,4 @@ public record GroupServices(
     Consumer<PersistRequest> persist,
     Consumer<Runnable> diskReader,
     Duration tick,
-    int hibernateTicks,
-    Settings settings) {}
+    int hibernateTicks) {}

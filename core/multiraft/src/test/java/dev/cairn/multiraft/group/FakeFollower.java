@@ -1,6 +1,5 @@
 package dev.cairn.multiraft.group;
 
-import dev.cairn.base.config.Settings;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.testing.ManualLoop;
 import dev.cairn.engine.memory.MemoryEngine;
@@ -96,8 +95,7 @@ final class FakeFollower {
             persist,
             Runnable::run,
             Duration.ofMillis(250),
-            20,
-            Settings.DEFAULTS);
+            20);
     var start = new Group.Start(3, self, ConfState.ofVoters(1, 2, 4), RaftConfig.INITIAL_INDEX);
     var config = new RaftConfig(10, 2, 1 << 20, 256, 64L << 20, 8L << 20, true, true, false);
     var logic = fake(Logic.class, results);

@@ -6,6 +6,7 @@ import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.config.ConfigText;
 import dev.cairn.base.config.KeyNames;
 import dev.cairn.base.config.Online.Effect;
+import dev.cairn.base.config.Settings;
 import dev.cairn.base.env.Disk;
 import dev.cairn.base.env.LineFile;
 import dev.cairn.base.error.CairnException;
@@ -33,6 +34,7 @@ public final class LiveSettings {
   private final MemoryPlan memory;
   private final LineFile file;
   private final List<Consumer<StoreServerConfig>> listeners = new ArrayList<>();
+  private final Settings tables = Settings.of(this::get);
   private SortedMap<String, String> changed;
   private volatile StoreServerConfig effective;
 
@@ -43,7 +45,7 @@ public final class LiveSettings {
     this.file = file;
     this.changed = file.read();
     this.effective = applyChanges(startup, changed);
-    ComponentConfigs.check(effective, memory);
+    CrossSectionChecks.check(effective, memory);
   }
 
   /// Applies the stored changes to `startup`. Throws [CairnException] with CONFIG_INVALID if the
@@ -80,7 +82,7 @@ public final class LiveSettings {
 
   /// The sizes in use for the keys whose configured size is only a request.
   Map<String, ByteSize> sizesInUse() {
-    return ComponentConfigs.engineSizes(effective, memory);
+    return EngineConfigs.engineSizes(effective, memory);
   }
 
   /// The configuration in effect.
@@ -88,13 +90,19 @@ public final class LiveSettings {
     return effective;
   }
 
+  /// The same, for code that does not know the root record.
+  public Settings tables() {
+    return tables;
+  }
+
   /// The online changes, including those that wait for a restart.
   public synchronized SortedMap<String, String> changed() {
     return new TreeMap<>(changed);
   }
 
-  /// Calls `listener` now and after every change, in order. It may wait for the disk, as a change
-  /// does, but for nothing else. Its [CairnException] is reported to whoever made the change.
+  /// Calls `listener` now and after every change, in order. This is for RocksDB and the logger,
+  /// which keep their own copy; other code reads its table at each use. A listener may wait only
+  /// for the disk. Its [CairnException] is reported to whoever made the change.
   public synchronized void follow(Consumer<StoreServerConfig> listener) {
     listeners.add(listener);
     listener.accept(effective);
@@ -135,9 +143,9 @@ public final class LiveSettings {
       }
     });
     // Both the configuration after a restart and the one in effect now must be valid.
-    ComponentConfigs.check(applyChanges(startup, next), memory);
+    CrossSectionChecks.check(applyChanges(startup, next), memory);
     var updated = applyChanges(effective, immediate);
-    ComponentConfigs.check(updated, memory);
+    CrossSectionChecks.check(updated, memory);
     try {
       file.write(next);
     } catch (IOException failed) {

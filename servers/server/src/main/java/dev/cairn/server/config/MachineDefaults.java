@@ -2,6 +2,7 @@ package dev.cairn.server.config;
 
 import dev.cairn.base.config.ConfigBinder;
 import dev.cairn.base.config.ConfigSource;
+import dev.cairn.engine.rocks.RocksdbSettings;
 import dev.cairn.server.memory.MemoryPlan;
 import java.util.List;
 import java.util.TreeMap;
@@ -84,8 +85,7 @@ public record MachineDefaults(int cores, MemoryPlan memory, long descriptorsMax)
   /// Half of the descriptors remain for connections, the Raft log and snapshots.
   private int openFiles() {
     long affordable =
-        Math.max(
-            StoreServerConfig.Rocksdb.DEFAULT.maxOpenFiles(), memory.data() / DATA_BYTES_PER_FILE);
+        Math.max(RocksdbSettings.DEFAULT.maxOpenFiles(), memory.data() / DATA_BYTES_PER_FILE);
     return Math.clamp(Math.min(descriptorsMax / 2, affordable), OPEN_FILES_MIN, OPEN_FILES_MAX);
   }
 }

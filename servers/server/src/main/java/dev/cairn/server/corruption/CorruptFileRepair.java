@@ -1,6 +1,7 @@
 package dev.cairn.server.corruption;
 
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.config.Settings;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Periodic;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /// Repairs a store that has corrupt data files.
@@ -46,14 +46,10 @@ public final class CorruptFileRepair implements AutoCloseable {
 
   /// Starts the repair on a thread of its own. `onFatal` also receives a [ReopenRequiredException].
   public CorruptFileRepair(
-      DataFiles files,
-      Store store,
-      Supplier<Scrubber.Limits> scrubLimits,
-      Env env,
-      Consumer<Throwable> onFatal) {
+      DataFiles files, Store store, Settings settings, Env env, Consumer<Throwable> onFatal) {
     this.files = files;
     this.store = store;
-    this.scrubber = new Scrubber(files::all, files::verify, scrubLimits, env.clock());
+    this.scrubber = new Scrubber(files::all, files::verify, settings, env.clock());
     this.loop = env.loops().open("store-" + store.id() + "-scrub", onFatal);
     // A removal can restart the store before any scrape has seen its file counted.
     corruptionsFound.set(files.removedCount());
@@ -127,7 +123,8 @@ public final class CorruptFileRepair implements AutoCloseable {
     CounterWithCallback.builder()
         .name("tikv_critical_error_total")
         .help(
-            "Corrupt data files found since the start, or removed before it and not yet acknowledged")
+            "Corrupt data files found since the start, or removed before it and not yet"
+                + " acknowledged")
         .labelNames("type")
         .callback(counter -> counter.call((double) corruptionsFound.get(), "sst_corruption"))
         .register(registry);

@@ -1,7 +1,9 @@
 package dev.cairn.server.corruption;
 
+import dev.cairn.base.config.Settings;
 import dev.cairn.base.env.Clock;
 import dev.cairn.engine.rocks.DataFile;
+import dev.cairn.store.config.DiskSettings;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -21,7 +23,7 @@ public final class Scrubber {
 
   private final Supplier<List<DataFile>> files;
   private final Consumer<String> verify;
-  private final Supplier<Limits> limits;
+  private final Settings settings;
   private final Clock clock;
   private final ArrayDeque<DataFile> pending = new ArrayDeque<>();
   private final AtomicLong verifiedBytes = new AtomicLong();
@@ -29,33 +31,25 @@ public final class Scrubber {
   private boolean hasStarted;
   private long pausedUntilNanos;
 
-  /// The pace of the scrub.
-  ///
-  /// @param bytesPerSecond 0 turns it off
-  /// @param interval the least time between the starts of two passes
-  public record Limits(long bytesPerSecond, Duration interval) {}
-
   Scrubber(
-      Supplier<List<DataFile>> files,
-      Consumer<String> verify,
-      Supplier<Limits> limits,
-      Clock clock) {
+      Supplier<List<DataFile>> files, Consumer<String> verify, Settings settings, Clock clock) {
     this.files = files;
     this.verify = verify;
-    this.limits = limits;
+    this.settings = settings;
     this.clock = clock;
     this.pausedUntilNanos = clock.monotonicNanos() + FIRST_PASS_DELAY.toNanos();
   }
 
   /// Verifies the next file, if the limits allow it now.
   void step() {
-    var limit = limits.get();
+    var disk = settings.get(DiskSettings.class);
+    long bytesPerSecond = disk.scrubBytesPerSec().bytes();
     long now = clock.monotonicNanos();
-    if (limit.bytesPerSecond() == 0 || now - pausedUntilNanos < 0) {
+    if (bytesPerSecond == 0 || now - pausedUntilNanos < 0) {
       return;
     }
     boolean passIsDue =
-        !hasStarted || Duration.ofNanos(now - passStartNanos).compareTo(limit.interval()) >= 0;
+        !hasStarted || Duration.ofNanos(now - passStartNanos).compareTo(disk.scrubInterval()) >= 0;
     if (pending.isEmpty() && passIsDue) {
       hasStarted = true;
       passStartNanos = now;
@@ -65,7 +59,7 @@ public final class Scrubber {
     if (file != null) {
       verify.accept(file.name());
       verifiedBytes.addAndGet(file.bytes());
-      pausedUntilNanos = now + (long) (file.bytes() * NANOS_PER_SECOND / limit.bytesPerSecond());
+      pausedUntilNanos = now + (long) (file.bytes() * NANOS_PER_SECOND / bytesPerSecond);
     }
   }
 

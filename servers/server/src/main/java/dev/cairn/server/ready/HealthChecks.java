@@ -99,6 +99,6 @@ final class HealthChecks {
             ? ""
             : "%d Regions commit with a plain majority because no second zone acknowledges in time, such as %s"
                 .formatted(regions.size(), shown),
-        Map.of("enabled", store.semiSync().config().enabled(), "fallback_regions", regions.size()));
+        Map.of("enabled", store.semiSync().isEnabled(), "fallback_regions", regions.size()));
   }
 }

@@ -11,6 +11,7 @@ import dev.cairn.server.handler.ApiVersions;
 import dev.cairn.server.handler.ContextEnums;
 import dev.cairn.server.handler.KeyPrefix;
 import dev.cairn.server.handler.ScanRange;
+import dev.cairn.store.config.StorageSettings;
 import java.util.Collection;
 import kvproto.kvrpcpb.APIVersion;
 import kvproto.kvrpcpb.Context;
@@ -33,9 +34,6 @@ import org.jspecify.annotations.Nullable;
 /// @param keyBytesMax the longest key that can be written, before encoding
 /// @param responseBytesMax the largest response to a multi-key read
 public record TxnRules(RawFormat format, int keyBytesMax, long responseBytesMax) {
-  /// The highest `max-key-size` that a store can have.
-  public static final int KEY_BYTES_LIMIT = 1 << 20;
-
   private static final int GROUP_BYTES = 8;
 
   /// Checks the request's API version and the other enums of its context.
@@ -102,7 +100,7 @@ public record TxnRules(RawFormat format, int keyBytesMax, long responseBytesMax)
   /// may allow more keys than this one.
   @Nullable String validateLockedKeys(String command, Context context, Collection<Key> keys) {
     String invalid = validateModes(command, context, keys);
-    return invalid != null ? invalid : validateSizes(keys, KEY_BYTES_LIMIT);
+    return invalid != null ? invalid : validateSizes(keys, StorageSettings.KEY_BYTES_LIMIT);
   }
 
   private static @Nullable String validateSizes(Collection<Key> keys, int bytesMax) {

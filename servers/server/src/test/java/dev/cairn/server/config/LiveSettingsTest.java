@@ -12,6 +12,8 @@ import dev.cairn.base.format.FormatLevel;
 import dev.cairn.net.status.StatusReply;
 import dev.cairn.net.status.StatusRoute;
 import dev.cairn.server.memory.MemoryPlan;
+import dev.cairn.store.config.CoprocessorSettings;
+import dev.cairn.store.config.RaftstoreSettings;
 import dev.cairn.store.region.RegionSize;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -111,8 +113,8 @@ final class LiveSettingsTest {
   @Test
   void splittingByKeyCountCanBeDisabled() {
     settings.change(one("coprocessor.region-split-keys", String.valueOf(Long.MAX_VALUE)));
-    var limits = ComponentConfigs.store(settings::get, MEMORY).peer().split().get();
-    assertThat(limits.parts(new RegionSize(1, 0, 1_000_000_000))).isEqualTo(1);
+    var limits = settings.tables().get(CoprocessorSettings.class);
+    assertThat(new RegionSize(1, 0, 1_000_000_000).parts(limits)).isEqualTo(1);
   }
 
   @Test
@@ -197,7 +199,8 @@ final class LiveSettingsTest {
     "raftstore.apply-pool-size, 3, 'is saved, and takes effect when the store restarts'",
     "readpool.unified.max-thread-count, 6, takes effect when the store restarts",
     "gc.max-write-bytes-per-sec, 1MiB, no effect in Cairn: gc.max-write-bytes-per-sec",
-    "storage.block-cache.capacity, 9GiB, 'is saved as 9GiB, but the store''s memory limits make it'",
+    "storage.block-cache.capacity, 9GiB, 'is saved as 9GiB, but the store''s memory limits make"
+        + " it'",
     "rocksdb.lockcf.write-buffer-size, 1GiB, make it 64MiB"
   })
   void onlyTidbGetsAnErrorStatusForAChangeThatIsNotInEffect(String key, String value, String text)
@@ -249,10 +252,16 @@ final class LiveSettingsTest {
   @Test
   void theSplitCheckFollowsTheSplitSizeUnlessItIsSet() {
     settings.change(one("coprocessor.region-split-size", "32MiB"));
-    assertThat(settings.get().regionSplitCheckDiffBytes()).isEqualTo(2 << 20);
+    assertThat(splitCheckDiffBytes()).isEqualTo(2 << 20);
     settings.change(one("raftstore.region-split-check-diff", "1B"));
-    var limits = ComponentConfigs.store(settings::get, MEMORY).peer().split().get();
-    assertThat(limits.checkDiffBytes()).isEqualTo(1);
+    assertThat(splitCheckDiffBytes()).isEqualTo(1);
+  }
+
+  private long splitCheckDiffBytes() {
+    return settings
+        .tables()
+        .get(RaftstoreSettings.class)
+        .splitCheckDiffBytes(settings.get().coprocessor());
   }
 
   @Test

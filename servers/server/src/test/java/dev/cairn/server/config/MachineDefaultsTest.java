@@ -78,8 +78,8 @@ final class MachineDefaultsTest {
     for (int cores = 1; cores <= 256; cores *= 4) {
       for (long limitMib = 600; limitMib < 1 << 20; limitMib *= 2) {
         var config = config(cores, limitMib, MANY_DESCRIPTORS);
-        ComponentConfigs.check(config, plan(limitMib));
-        var engine = ComponentConfigs.engine(config, plan(limitMib));
+        CrossSectionChecks.check(config, plan(limitMib));
+        var engine = EngineConfigs.engine(config, plan(limitMib));
         assertThat(2 * engine.memtableBytes()).isLessThanOrEqualTo(plan(limitMib).blockCache());
       }
     }
@@ -89,9 +89,9 @@ final class MachineDefaultsTest {
   @CsvSource({"32, 8192, 32,", "4, 65536, 64,", "32, 65536, 64, ZSTD"})
   void aLargeStoreGetsLargerFilesAndStrongerCompression(
       int cores, long limitMib, long fileMib, Compression bottommost) {
-    var engine = ComponentConfigs.engine(config(cores, limitMib, MANY_DESCRIPTORS), plan(limitMib));
-    var write = engine.tuning().families().get(ColumnFamily.WRITE);
-    assertThat(write.fileBytes()).isEqualTo(fileMib << 20);
-    assertThat(write.bottommostCompression()).isEqualTo(bottommost);
+    var engine = EngineConfigs.engine(config(cores, limitMib, MANY_DESCRIPTORS), plan(limitMib));
+    var write = engine.settings().of(ColumnFamily.WRITE);
+    assertThat(write.targetFileSizeBase().bytes()).isEqualTo(fileMib << 20);
+    assertThat(write.bottommost()).isEqualTo(bottommost);
   }
 }

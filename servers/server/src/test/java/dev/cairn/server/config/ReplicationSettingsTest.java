@@ -7,6 +7,7 @@ import dev.cairn.base.env.SystemEnv;
 import dev.cairn.server.StoreServer;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,7 +25,7 @@ final class ReplicationSettingsTest {
   @Test
   void bandwidthLimitsChangeLiveAndPerStore() {
     var settings = open();
-    var limit = ComponentConfigs.links(settings::get).maxBandwidth();
+    LongUnaryOperator limit = store -> settings.get().replication().bandwidthTo(store);
     assertThat(limit.applyAsLong(4)).isZero();
     assertThat(
             settings.change(

@@ -9,10 +9,9 @@ import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.config.ConfigText;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.engine.rocks.FamilyTuning;
 import dev.cairn.multiraft.transport.grpc.LinkConfig;
 import dev.cairn.rpc.channel.HostPort;
-import dev.cairn.store.health.DiskThresholds;
+import dev.cairn.store.config.ReplicationSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -80,8 +79,8 @@ final class StoreServerConfigTest {
     assertThat(config.storage().blockCache().capacity()).isEqualTo(ByteSize.ofGib(1));
     assertThat(config.pd().endpoints()).isEqualTo(List.of("pd1:2379", "pd2:2379"));
     assertThat(config.raftstore().raftStoreMaxLeaderLease()).isEqualTo(Duration.ofSeconds(8));
-    assertThat(ComponentConfigs.raftLogDirectory(config)).isEqualTo(Path.of("/fast/raft"));
-    assertThat(ComponentConfigs.engineDirectory(config)).isEqualTo(Path.of("/var/lib/cairn/db"));
+    assertThat(config.raftLogDirectory()).isEqualTo(Path.of("/fast/raft"));
+    assertThat(config.storage().engineDirectory()).isEqualTo(Path.of("/var/lib/cairn/db"));
     assertThat(config.log().level()).isEqualTo("debug");
   }
 
@@ -130,8 +129,7 @@ final class StoreServerConfigTest {
 
   @Test
   void theDefaultsOfTheLowerModulesAreThoseOfAStore() {
-    assertThat(FamilySettings.DEFAULT.tuning()).isEqualTo(FamilyTuning.DEFAULT);
-    assertThat(DiskSettings.DEFAULT.thresholds()).isEqualTo(DiskThresholds.DEFAULT);
+
     var replication = ReplicationSettings.DEFAULT;
     assertThat(replication.retryInterval()).isEqualTo(LinkConfig.DEFAULT.retryInterval());
     assertThat(replication.maxRetryInterval()).isEqualTo(LinkConfig.DEFAULT.maxRetryInterval());
@@ -141,11 +139,8 @@ final class StoreServerConfigTest {
   void eachCopyMethodChangesItsOwnKeys() {
     var base = StoreServerConfig.DEFAULT;
     var copy =
-        base.withServer(base.server().at(new HostPort("a", 1), new HostPort("b", 2)))
-            .withStorage(
-                base.storage()
-                    .withRawFormat(RawFormat.V2)
-                    .withTtlCheckPollInterval(Duration.ofSeconds(3)))
+        base.withAddresses(new HostPort("a", 1), new HostPort("b", 2))
+            .withStorage(base.storage().withRawFormat(RawFormat.V2))
             .withDataDir(Path.of("d"))
             .withPdEndpoints(List.of("c:4"));
     assertThat(copy)
@@ -158,7 +153,6 @@ final class StoreServerConfigTest {
                 data-dir = "d"
                 api-version = 2
                 enable-ttl = true
-                ttl-check-poll-interval = "3s"
                 """));
   }
 }

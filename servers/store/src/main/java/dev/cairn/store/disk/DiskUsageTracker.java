@@ -1,13 +1,14 @@
 package dev.cairn.store.disk;
 
+import dev.cairn.base.config.Settings;
 import dev.cairn.engine.replicated.DiskUsage;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.store.config.StorageSettings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Tracks the disk usage of this store and the usage that other stores report, and rejects writes
@@ -31,7 +32,7 @@ public final class DiskUsageTracker {
   private static final int SPACE_AMPLIFICATION = 4;
 
   private final long store;
-  private final LongSupplier reserveBytes;
+  private final Settings settings;
   private final ConcurrentHashMap<Long, DiskUsage> remoteUsage = new ConcurrentHashMap<>();
   private volatile DiskUsage localUsage = DiskUsage.NORMAL;
 
@@ -41,11 +42,10 @@ public final class DiskUsageTracker {
   /// Lets writes skip the per-peer check while no other store is full.
   private volatile boolean anyRemoteFull;
 
-  /// Tracks the disk of `store`, keeping up to `reserveBytes` free. That value may change at any
-  /// time.
-  public DiskUsageTracker(long store, LongSupplier reserveBytes) {
+  /// Tracks the disk of `store`, keeping up to `storage.reserve-space` free.
+  public DiskUsageTracker(long store, Settings settings) {
     this.store = store;
-    this.reserveBytes = reserveBytes;
+    this.settings = settings;
   }
 
   /// The usage level of this store's disk.
@@ -55,7 +55,8 @@ public final class DiskUsageTracker {
 
   /// The reserved space on a disk of the given size.
   public long reserveBytes(long totalBytes) {
-    return Math.min(reserveBytes.getAsLong(), totalBytes / RESERVE_DIVISOR);
+    long configured = settings.get(StorageSettings.class).reserveSpace().bytes();
+    return Math.min(configured, totalBytes / RESERVE_DIVISOR);
   }
 
   /// Records the result of a disk space check.

@@ -1,5 +1,9 @@
 package dev.cairn.store.flow;
 
+import dev.cairn.base.config.Settings;
+import dev.cairn.engine.rocks.RocksdbSettings;
+import dev.cairn.store.config.StorageSettings;
+
 /// The thresholds of write flow control.
 ///
 /// @param l0FilesPaced L0 files in one column family from which writes are delayed
@@ -12,10 +16,18 @@ public record FlowLimits(
   public static final FlowLimits OFF =
       new FlowLimits(Integer.MAX_VALUE, Integer.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
 
-  public FlowLimits {
-    if (l0FilesMax < 1 || pendingSoftBytes < 1 || pendingHardBytes < pendingSoftBytes) {
-      throw new IllegalArgumentException(
-          "flow control limits must be positive, and the hard limit must not be below the soft limit");
-    }
+  /// The limits that follow from `[storage.flow-control]` and `[rocksdb]`.
+  public static FlowLimits of(Settings settings) {
+    var flow = settings.get(StorageSettings.FlowControl.class);
+    int trigger = settings.get(RocksdbSettings.class).level0TriggerMax();
+    // Up to the trigger no compaction runs, and as many files again arrive while a healthy one
+    // does.
+    return flow.enable()
+        ? new FlowLimits(
+            Math.clamp(2L * trigger, flow.l0FilesThreshold() / 2, Integer.MAX_VALUE),
+            flow.l0FilesThreshold(),
+            flow.softPendingCompactionBytesLimit().bytes(),
+            flow.hardPendingCompactionBytesLimit().bytes())
+        : OFF;
   }
 }

@@ -188,7 +188,7 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
     reads.failTimedOut();
     merge.tick();
     if (group.isLeader()) {
-      zones.tick(peer.region(), peer.services().config().tick());
+      zones.tick(peer.region(), peer.services().raftstore().raftBaseTickInterval());
     }
     logCompactor.tick();
     heartbeat.tick();

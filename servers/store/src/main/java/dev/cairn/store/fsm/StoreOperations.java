@@ -15,7 +15,6 @@ import dev.cairn.store.maintenance.EngineMaintenance;
 import dev.cairn.store.merge.MergedSourceCleaner;
 import dev.cairn.store.message.ApplyResult;
 import dev.cairn.store.message.PeerMessage;
-import dev.cairn.store.peer.PeerConfig;
 import dev.cairn.store.peer.PeerServices;
 import dev.cairn.store.recovery.UnsafeRecoveryExecutor;
 import dev.cairn.store.region.LocalPeerState;
@@ -67,13 +66,17 @@ public final class StoreOperations {
     services.regions().onRelease(snapshotOverlaps::onRangesChanged);
     this.pendingPeers =
         new PendingPeerCreations(
-            services.clock(), services.config().tick().multipliedBy(PeerConfig.SPLIT_WAIT_TICKS));
+            services.clock(),
+            services
+                .raftstore()
+                .raftBaseTickInterval()
+                .multipliedBy(PeerServices.SPLIT_WAIT_TICKS));
     this.registry = new PeerRegistry(services, checksums, this::createPeer);
     this.absentPeers = new AbsentPeerHandler(services, registry, pendingPeers);
     this.destroyer = new PeerDestroyer(services, registry, pendingPeers, flusher);
     this.splitCheckWorker =
         new SplitCheckWorker(
-            services.engine(), services.config(), services.clock(), snapshots::tryRun);
+            services.engine(), services.settings(), services.clock(), snapshots::tryRun);
     this.splitPeerCreator =
         new SplitPeerCreator(services, registry, pendingPeers, destroyer, flusher);
     this.mergedSourceCleaner = new MergedSourceCleaner(services, flusher);

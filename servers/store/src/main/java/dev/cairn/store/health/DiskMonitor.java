@@ -3,6 +3,7 @@ package dev.cairn.store.health;
 import dev.cairn.base.env.BlockedCalls;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
+import dev.cairn.store.config.DiskSettings;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -46,7 +47,7 @@ final class DiskMonitor implements AutoCloseable {
     return state;
   }
 
-  DiskState sample(DiskThresholds thresholds) {
+  DiskState sample(DiskSettings thresholds) {
     samplesSinceProbe++;
     long blocked = Math.max(calls.sample(), probing ? samplesSinceProbe : 0);
     var before = state;

@@ -1,5 +1,6 @@
 package dev.cairn.store.health;
 
+import dev.cairn.store.config.DiskSettings;
 import java.util.Arrays;
 
 /// Scores one disk from samples taken every 100 ms. The score is the higher of two:
@@ -23,9 +24,9 @@ final class SlowScore {
 
   /// @param probeMillis how long the last finished probe took
   /// @param blockedMillis the age of the oldest blocked operation, probes included
-  DiskState sample(long probeMillis, long blockedMillis, DiskThresholds thresholds) {
-    long slowMillis = thresholds.slow().toMillis();
-    long hangMillis = thresholds.hang().toMillis();
+  DiskState sample(long probeMillis, long blockedMillis, DiskSettings thresholds) {
+    long slowMillis = thresholds.slowThreshold().toMillis();
+    long hangMillis = thresholds.hangThreshold().toMillis();
     long current = Math.max(probeMillis, blockedMillis);
     window[next] = current;
     next = (next + 1) % WINDOW;

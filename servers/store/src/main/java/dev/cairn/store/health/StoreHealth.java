@@ -1,5 +1,6 @@
 package dev.cairn.store.health;
 
+import dev.cairn.base.config.Settings;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Periodic;
@@ -10,6 +11,8 @@ import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.multiraft.transport.StoreStatus.PdConnection;
 import dev.cairn.multiraft.transport.StoreStatus.Phase;
+import dev.cairn.store.config.DiskSettings;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -33,7 +36,7 @@ public final class StoreHealth implements AutoCloseable {
   private static final long SAMPLES_PER_PD_PROBE = 1_000 / SAMPLE_MILLIS;
 
   private final long store;
-  private final Supplier<DiskThresholds> thresholds;
+  private final Settings settings;
   private final RemoteStoreTracker remotes;
   private final Loop loop;
   private final DiskMonitor logDisk;
@@ -51,18 +54,19 @@ public final class StoreHealth implements AutoCloseable {
   public StoreHealth(
       long store,
       Env env,
-      DiskMonitorConfig config,
+      Settings settings,
+      Path logDir,
+      Path engineDir,
       RemoteStoreTracker remotes,
       Consumer<Throwable> onFatal) {
     this.store = store;
-    this.thresholds = config.thresholds();
+    this.settings = settings;
     this.remotes = remotes;
     String name = "store-" + store;
     this.loop = env.loops().open(name + "-health", onFatal);
-    this.logDisk =
-        new DiskMonitor(env, config.logDir(), env.loops().open(name + "-log-probe", onFatal));
+    this.logDisk = new DiskMonitor(env, logDir, env.loops().open(name + "-log-probe", onFatal));
     this.dataDisk =
-        new DiskMonitor(env, config.dataDir(), env.loops().open(name + "-data-probe", onFatal));
+        new DiskMonitor(env, engineDir, env.loops().open(name + "-data-probe", onFatal));
   }
 
   /// The engine, with its reads counting towards the data disk's score.
@@ -86,7 +90,7 @@ public final class StoreHealth implements AutoCloseable {
   }
 
   private void sample() {
-    var limits = thresholds.get();
+    var limits = settings.get(DiskSettings.class);
     var now = logDisk.sample(limits).worst(dataDisk.sample(limits));
     state = now;
     if (samples++ % SAMPLES_PER_PD_PROBE == 0) {
@@ -148,7 +152,7 @@ public final class StoreHealth implements AutoCloseable {
 
   /// Whether this store is degraded and should transfer the Region's leadership to a faster store.
   public boolean shouldEvictLeader(Region region) {
-    if (!state.isDegraded() || !thresholds.get().evictLeaders()) {
+    if (!state.isDegraded() || !settings.get(DiskSettings.class).evictLeaders()) {
       return false;
     }
     // With only the data disk hung, this store still votes and acknowledges entries.
@@ -181,11 +185,11 @@ public final class StoreHealth implements AutoCloseable {
   /// Whether that store is slow compared with this one, and should get no leader from it.
   public boolean isSlower(long other) {
     var status = remotes.current(other);
-    var limits = thresholds.get();
+    var limits = settings.get(DiskSettings.class);
     return status != null
         && limits.evictLeaders()
         && status.diskLatencyMillis()
-            >= Math.max(limits.slow().toMillis(), state.latencyMillis() * LATENCY_RATIO);
+            >= Math.max(limits.slowThreshold().toMillis(), state.latencyMillis() * LATENCY_RATIO);
   }
 
   /// Starts monitoring the connection to PD. `probe` is called once a second, must not block, and

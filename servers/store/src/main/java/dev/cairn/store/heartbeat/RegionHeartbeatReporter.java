@@ -12,7 +12,7 @@ import dev.cairn.store.pd.PdGateway;
 import dev.cairn.store.pd.RegionBuckets;
 import dev.cairn.store.pd.RegionReport;
 import dev.cairn.store.peer.LocalPeer;
-import dev.cairn.store.peer.PeerConfig;
+import dev.cairn.store.peer.PeerServices;
 import dev.cairn.store.region.RegionSize;
 import dev.cairn.store.write.WriteQueue;
 import java.util.ArrayList;
@@ -30,11 +30,11 @@ public final class RegionHeartbeatReporter {
 
   private static final RegionSize UNKNOWN = new RegionSize(0, 0, 0);
 
+  private final PeerServices services;
   private final LocalPeer local;
   private final Group group;
   private final ConfChangeHandler confChange;
   private final Runnable refreshSize;
-  private final PeerConfig config;
   private final Clock clock;
   private final PdGateway pd;
   private final Map<Long, Long> lastMessageNanos = new HashMap<>();
@@ -49,14 +49,13 @@ public final class RegionHeartbeatReporter {
   ///   ticks
   public RegionHeartbeatReporter(
       LocalPeer local, WriteQueue writes, ConfChangeHandler confChange, Runnable refreshSize) {
-    var services = local.services();
+    this.services = local.services();
     this.local = local;
     this.group = local.group();
     this.confChange = confChange;
     this.refreshSize = refreshSize;
     this.flowTracker =
         new RegionFlowTracker(writes, () -> local.delegate().load(), services.clock());
-    this.config = services.config();
     this.clock = services.clock();
     this.pd = services.pd();
   }
@@ -108,7 +107,8 @@ public final class RegionHeartbeatReporter {
     var self = local.delegate().role().self();
     var status = group.status();
     ticksSinceReport++;
-    if (ticksSinceReport >= config.ticks(config.regionHeartbeat())
+    var config = services.raftstore();
+    if (ticksSinceReport >= config.ticks(config.pdHeartbeatTickInterval())
         || !pendingPeers(region, self, status).equals(pendingReported)) {
       report(region, self, status);
     }
@@ -155,7 +155,8 @@ public final class RegionHeartbeatReporter {
     long now = clock.monotonicNanos();
     for (var peer : region.peers()) {
       long silentNanos = now - lastMessageNanos.computeIfAbsent(peer.id(), _ -> now);
-      if (peer.id() != self.id() && silentNanos > config.maxPeerDown().toNanos()) {
+      if (peer.id() != self.id()
+          && silentNanos > services.raftstore().maxPeerDownDuration().toNanos()) {
         down.add(new RegionReport.DownPeer(peer, silentNanos / 1_000_000_000L));
       }
     }

@@ -128,7 +128,8 @@ public final class IngestFiles {
 
   /// Deletes the files that are no longer needed. Returns whether a flush would release more.
   boolean collect() throws IOException {
-    long retentionNanos = RETENTION_INTERVALS * services.config().logCompactInterval().toNanos();
+    long retentionNanos =
+        RETENTION_INTERVALS * services.raftstore().raftLogGcTickInterval().toNanos();
     var unused = new ArrayList<Path>();
     boolean needsFlush = false;
     for (var candidate : List.copyOf(stored.entrySet())) {

@@ -35,7 +35,8 @@ public final class Ingestion implements AutoCloseable {
       DamagedRegions damaged,
       Consumer<Throwable> onFatal) {
     var name = "store-" + services.store() + "-ingest";
-    this.collectInterval = services.config().logCompactInterval().multipliedBy(COLLECT_INTERVALS);
+    this.collectInterval =
+        services.raftstore().raftLogGcTickInterval().multipliedBy(COLLECT_INTERVALS);
     this.pool = env.loops().pool(name, THREADS, QUEUE_MAX, onFatal);
     this.loop = env.loops().open(name, onFatal);
     this.files = new IngestFiles(services, env, root);

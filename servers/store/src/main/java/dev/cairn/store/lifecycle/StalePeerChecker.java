@@ -61,8 +61,9 @@ public final class StalePeerChecker {
       return;
     }
     ticksWithoutLeader++;
-    var config = services.config();
-    var timeout = peer.isRemoved() ? config.regionHeartbeat() : config.maxLeaderMissing();
+    var config = services.raftstore();
+    var timeout =
+        peer.isRemoved() ? config.pdHeartbeatTickInterval() : config.maxLeaderMissingDuration();
     if (ticksWithoutLeader % config.ticks(timeout) == 0) {
       log.atInfo()
           .addKeyValue("region", group.id())

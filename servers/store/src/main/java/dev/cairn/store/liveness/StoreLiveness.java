@@ -54,7 +54,7 @@ public final class StoreLiveness implements AutoCloseable {
         new StoreLivenessMonitor.Intervals(
             config.tick().multipliedBy(PING_TICKS),
             timeout,
-            services.config().regionHeartbeat(),
+            services.raftstore().pdHeartbeatTickInterval(),
             flushInterval);
     this.monitor =
         new StoreLivenessMonitor(
@@ -67,7 +67,10 @@ public final class StoreLiveness implements AutoCloseable {
             new Listener());
     var timers =
         new SilenceMonitor.Timers(
-            config.tick(), config.raft().electionTicks(), services.config().lease(), timeout);
+            config.tick(),
+            config.raft().electionTicks(),
+            services.raftstore().raftStoreMaxLeaderLease(),
+            timeout);
     this.silence =
         new SilenceMonitor(
             loop, services.clock(), timers, monitor::lastMessageNanos, this::onStoreSilent);
@@ -188,7 +191,7 @@ public final class StoreLiveness implements AutoCloseable {
       return new StoreStatus(
           disk.latencyMillis(),
           disk.hung(),
-          services.semiSync().config().zone(),
+          services.semiSync().zone(services.store()),
           services.disk().localUsage(),
           services.health().pdConnection(),
           debtPercent.getAsInt(),

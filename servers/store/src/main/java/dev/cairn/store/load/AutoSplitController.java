@@ -1,15 +1,16 @@
 package dev.cairn.store.load;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.config.Settings;
 import dev.cairn.base.env.RandomSource;
 import dev.cairn.engine.replicated.Region;
+import dev.cairn.store.config.SplitSettings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
 
 /// Detects Regions that stay hot over consecutive checks, and chooses their split keys.
 ///
@@ -23,14 +24,13 @@ import java.util.function.Supplier;
 public final class AutoSplitController {
   private static final double NANOS_PER_SECOND = 1e9;
 
-  private final Supplier<LoadSplitLimits> limits;
+  private final Settings settings;
   private final RandomSource random;
   private final Map<Long, HotRegion> hot = new HashMap<>();
   private final Set<Long> checked = new HashSet<>();
 
-  /// `limits` may change at any time.
-  public AutoSplitController(Supplier<LoadSplitLimits> limits, RandomSource random) {
-    this.limits = limits;
+  public AutoSplitController(Settings settings, RandomSource random) {
+    this.settings = settings;
     this.random = random;
   }
 
@@ -51,10 +51,10 @@ public final class AutoSplitController {
     checked.add(region.id());
     var counts = load.takeCounts();
     double seconds = elapsedNanos / NANOS_PER_SECOND;
-    var thresholds = limits.get();
+    var thresholds = settings.get(SplitSettings.class);
     boolean isHot =
-        counts.reads() >= thresholds.readsPerSecond() * seconds
-            || counts.bytes() >= thresholds.bytesPerSecond() * seconds;
+        counts.reads() >= thresholds.qpsThreshold() * seconds
+            || counts.bytes() >= thresholds.byteThreshold().bytes() * seconds;
     var tracked = hot.get(region.id());
     if (!isHot) {
       if (tracked != null) {
@@ -64,13 +64,13 @@ public final class AutoSplitController {
     }
     if (tracked == null || !tracked.load.equals(load)) {
       hot.put(region.id(), new HotRegion(load));
-      load.startSampling(thresholds.samples(), random);
+      load.startSampling(thresholds.sampleNum(), random);
       return new CheckResult.NoSplit();
     }
     tracked.reads.addAll(load.takeSamples());
     tracked.checks++;
     if (tracked.checks < thresholds.detectTimes()) {
-      load.startSampling(thresholds.samples(), random);
+      load.startSampling(thresholds.sampleNum(), random);
       return new CheckResult.NoSplit();
     }
     hot.remove(region.id());

@@ -4,6 +4,7 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.base.bytes.RegionBounds;
+import dev.cairn.store.config.SplitSettings;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -19,8 +20,8 @@ final class SplitKeySelector {
 
   /// Returns the best key strictly inside `range`. Empty if none qualifies, as when all reads hit
   /// one key or scan the whole Region.
-  static Optional<Key> choose(KeyRange range, List<ReadRange> reads, LoadSplitLimits limits) {
-    if (reads.size() < limits.samplesMin()) {
+  static Optional<Key> choose(KeyRange range, List<ReadRange> reads, SplitSettings limits) {
+    if (reads.size() < limits.sampleThreshold()) {
       return Optional.empty();
     }
     var candidates = new TreeSet<Key>();
@@ -52,7 +53,7 @@ final class SplitKeySelector {
   /// 0 is best; [Double#MAX_VALUE] if the key does not qualify. A read that spans one of the key's
   /// guards needs several requests too, so it counts for neither side.
   private static double score(
-      Key key, KeyRange range, List<ReadRange> reads, LoadSplitLimits limits) {
+      Key key, KeyRange range, List<ReadRange> reads, SplitSettings limits) {
     var bounds = RegionBounds.withGuards(List.of(key), range);
     int left = 0;
     int right = 0;
@@ -70,7 +71,7 @@ final class SplitKeySelector {
     }
     double imbalance = Math.abs(left - right) / (double) oneSided;
     double crossing = (reads.size() - oneSided) / (double) reads.size();
-    return imbalance < limits.imbalance() && crossing < limits.crossing()
+    return imbalance < limits.splitBalanceScore() && crossing < limits.splitContainedScore()
         ? imbalance + crossing
         : Double.MAX_VALUE;
   }

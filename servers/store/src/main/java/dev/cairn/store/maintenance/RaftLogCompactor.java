@@ -11,7 +11,7 @@ import dev.cairn.store.command.LogEntryCodec;
 import dev.cairn.store.message.ApplyResult;
 import dev.cairn.store.message.LogMessage;
 import dev.cairn.store.peer.LocalPeer;
-import dev.cairn.store.peer.PeerConfig;
+import dev.cairn.store.peer.PeerServices;
 import dev.cairn.store.peer.RegionApplier;
 import dev.cairn.store.region.LocalStateStorage;
 import java.util.function.LongSupplier;
@@ -30,7 +30,7 @@ public final class RaftLogCompactor {
 
   private static final int TRUNCATIONS_PER_LIMIT = 16;
 
-  private final PeerConfig config;
+  private final PeerServices services;
   private final Engine engine;
   private final RaftLog log;
   private final LocalPeer local;
@@ -44,8 +44,7 @@ public final class RaftLogCompactor {
   /// @param snapshotIndex the index after which the receivers of snapshots will need the log
   public RaftLogCompactor(
       LocalPeer local, EngineMaintenance maintenance, LongSupplier snapshotIndex) {
-    var services = local.services();
-    this.config = services.config();
+    this.services = local.services();
     this.engine = services.engine();
     this.log = services.log();
     this.local = local;
@@ -118,8 +117,8 @@ public final class RaftLogCompactor {
   private long indexBeforeMergeTail() {
     long applied = group.applied();
     return Math.max(
-        applied - PeerConfig.MERGE_TAIL_ENTRIES_MAX,
-        log.indexBeforeTail(group.id(), applied, PeerConfig.MERGE_TAIL_BYTES_MAX));
+        applied - PeerServices.MERGE_TAIL_ENTRIES_MAX,
+        log.indexBeforeTail(group.id(), applied, PeerServices.MERGE_TAIL_BYTES_MAX));
   }
 
   private void forceCompact(long index) {
@@ -131,7 +130,9 @@ public final class RaftLogCompactor {
 
   public void tick() {
     ticks++;
-    if (ticks % config.ticks(config.logCompactInterval()) == 0 && canCompact()) {
+    var config = services.raftstore();
+    if (ticks % config.ticks(config.raftLogGcTickInterval()) == 0
+        && canCompact()) {
       compact(
           local.services().disk().localUsage() != DiskUsage.NORMAL
               && log.sizeBytes(group.id()) >= LOW_SPACE_BYTES_MIN);
@@ -143,7 +144,8 @@ public final class RaftLogCompactor {
   }
 
   private void compact(boolean force) {
-    boolean oversized = log.sizeBytes(group.id()) > config.logBytesMax();
+    boolean oversized =
+        log.sizeBytes(group.id()) > services.raftstore().raftLogGcSizeLimit().bytes();
     truncate(oversized || force);
     if (group.isLeader()) {
       var status = group.status();
@@ -203,13 +205,14 @@ public final class RaftLogCompactor {
     long stored = log.lastIndex(region) - log.truncatedIndex(region);
     return stored > 0
         && entries > 1
-        && log.sizeBytes(region) / stored * entries >= config.logBytesMax() / TRUNCATIONS_PER_LIMIT;
+        && log.sizeBytes(region) / stored * entries
+            >= services.raftstore().raftLogGcSizeLimit().bytes() / TRUNCATIONS_PER_LIMIT;
   }
 
   private void proposeCompact(long through, boolean force) {
     long index = Math.min(through, group.applied());
     long first = Math.max(compactIndex, log.truncatedIndex(group.id()));
-    long threshold = force ? 1 : config.logCompactThreshold();
+    long threshold = force ? 1 : services.raftstore().raftLogGcThreshold();
     if (index - first >= threshold || isLarge(index - first)) {
       group.propose(LogEntryCodec.compact(index, log.term(group.id(), index)));
     }

@@ -16,7 +16,6 @@ import dev.cairn.store.command.RollbackMerge;
 import dev.cairn.store.message.MergeMessage;
 import dev.cairn.store.pd.RegionScheduleCommand;
 import dev.cairn.store.peer.LocalPeer;
-import dev.cairn.store.peer.PeerConfig;
 import dev.cairn.store.peer.PeerServices;
 import dev.cairn.store.peer.ReadDelegate;
 import dev.cairn.store.region.LocalPeerState;
@@ -134,7 +133,7 @@ final class MergeSource {
         }
       }
       next = page.getLast().index() + 1;
-      if (bytes > tailBytesMax() || next - minIndex > PeerConfig.MERGE_TAIL_ENTRIES_MAX) {
+      if (bytes > tailBytesMax() || next - minIndex > PeerServices.MERGE_TAIL_ENTRIES_MAX) {
         return "a peer lags by %d entries".formatted(next - minIndex);
       }
     }
@@ -146,7 +145,7 @@ final class MergeSource {
   }
 
   private long tailBytesMax() {
-    return Math.min(PeerConfig.MERGE_TAIL_BYTES_MAX, services.entryBytesMax() / 2);
+    return Math.min(PeerServices.MERGE_TAIL_BYTES_MAX, services.entryBytesMax() / 2);
   }
 
   void onPrepared(MergeState state) {
@@ -266,12 +265,15 @@ final class MergeSource {
 
   /// The target has no peer on this store, so PD is asked periodically.
   private void askPdForTarget(Region region, long target) {
-    if (ticks % services.config().ticks(services.config().maxLeaderMissing()) == 0) {
+    var config = services.raftstore();
+    if (ticks % config.ticks(config.maxLeaderMissingDuration()) == 0) {
       log.atWarn()
           .addKeyValue("region", region.id())
           .addKeyValue("target", target)
           .log(
-              "merge target has no peer on this store; asking PD for its state. If the region stays unavailable, run 'cairn ctl operator add add-peer' for the target on the store of this region's leader");
+              "merge target has no peer on this store; asking PD for its state. If the region stays"
+                  + " unavailable, run 'cairn ctl operator add add-peer' for the target on the"
+                  + " store of this region's leader");
       services
           .pd()
           .getRegionAsync(target, known -> local.send(new MergeMessage.PendingTargetFromPd(known)));

@@ -50,7 +50,7 @@ public final class LocalPeer {
     this.services = services;
     this.applier = applier;
     this.onStop = onStop;
-    this.lease = new Lease(services.config().lease().toNanos());
+    this.lease = new Lease(services.raftstore().raftStoreMaxLeaderLease().toNanos());
     this.region = applier.region();
     this.initialized = initialized;
     this.data = newData();

@@ -8,6 +8,7 @@ import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.multiraft.MultiRaft;
 import dev.cairn.multiraft.transport.Transport;
+import dev.cairn.store.config.RaftstoreSettings;
 import dev.cairn.store.disk.DiskUsageTracker;
 import dev.cairn.store.health.StoreHealth;
 import dev.cairn.store.message.ApplyResult;
@@ -31,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 /// @param health the disk health of this store and the others
 public record PeerServices(
     long store,
-    PeerConfig config,
     Settings settings,
     Clock clock,
     Engine engine,
@@ -50,9 +50,23 @@ public record PeerServices(
   /// The back-off that a ServerIsBusy error suggests to the client.
   public static final long BUSY_BACKOFF_MILLIS = 50;
 
+  /// How long other stores may take to apply a split that the leader's store has applied.
+  public static final int SPLIT_WAIT_TICKS = 8;
+
+  /// How many entries a peer may lack when its Region becomes the source of a merge.
+  public static final int MERGE_TAIL_ENTRIES_MAX = 1024;
+
+  /// The same in bytes. All stores must agree on both, because followers keep that much of the log.
+  public static final long MERGE_TAIL_BYTES_MAX = 4L << 20;
+
+  /// The `[raftstore]` table in effect now.
+  public RaftstoreSettings raftstore() {
+    return settings.get(RaftstoreSettings.class);
+  }
+
   /// The size of the largest log entry that this store may propose.
   public long entryBytesMax() {
-    return Math.min(config.entryBytesMax(), pd.entryBytesMax());
+    return Math.min(raftstore().raftEntryMaxSize().bytes(), pd.entryBytesMax());
   }
 
   /// Queues a client's request for a peer. Returns ServerIsBusy if that fails, otherwise null.

@@ -45,7 +45,7 @@ public final class ReadQueue {
     this.peer = peer;
     this.group = peer.group();
     var services = peer.services();
-    this.timeoutNanos = services.config().readTimeout().toNanos();
+    this.timeoutNanos = services.raftstore().readTimeout().toNanos();
     this.clock = services.clock();
     this.pool = services.readPool();
   }

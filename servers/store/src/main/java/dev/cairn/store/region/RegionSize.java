@@ -6,6 +6,7 @@ import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.base.bytes.RegionBounds;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Engine;
+import dev.cairn.store.config.CoprocessorSettings;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -35,6 +36,23 @@ public record RegionSize(long bytes, long keys, long versions) {
             ? Math.round((double) versions * bytes / writeBytes)
             : estimatePairs(engine, ColumnFamily.DEFAULT, data, values, bytes);
     return new RegionSize(bytes, keys, versions);
+  }
+
+  /// Whether only the number of versions requires a split.
+  public boolean isSplitByVersions(CoprocessorSettings limits) {
+    return bytes < limits.maxBytes() && versions >= limits.maxKeys();
+  }
+
+  /// The number of parts to split a Region of this size into; 1 for no split.
+  public int parts(CoprocessorSettings limits) {
+    if (bytes < limits.maxBytes() && versions < limits.maxKeys()) {
+      return 1;
+    }
+    long wanted =
+        Math.max(
+            Math.ceilDiv(bytes, limits.regionSplitSize().bytes()),
+            Math.ceilDiv(versions, limits.regionSplitKeys()));
+    return (int) Math.min(Math.max(2, wanted), limits.batchSplitLimit() + 1L);
   }
 
   private static long uncompressedSize(

@@ -1,11 +1,14 @@
 package dev.cairn.store.replication;
 
+import dev.cairn.base.config.Settings;
 import dev.cairn.engine.replicated.Region;
+import dev.cairn.store.config.ReplicationSettings;
+import dev.cairn.store.config.ServerSettings;
 import dev.cairn.store.health.RemoteStoreTracker;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,31 +18,36 @@ public final class SemiSync {
   private static final Logger log = LoggerFactory.getLogger(SemiSync.class);
 
   private final long store;
-  private final Supplier<SemiSyncConfig> config;
+  private final Settings settings;
+  private final String zone;
   private final RemoteStoreTracker remotes;
   private final Set<Long> fallbacks = new TreeSet<>();
 
-  /// @param config may change at any time
-  public SemiSync(long store, Supplier<SemiSyncConfig> config, RemoteStoreTracker remotes) {
+  public SemiSync(long store, Settings settings, RemoteStoreTracker remotes) {
     this.store = store;
-    this.config = config;
+    this.settings = settings;
+    this.zone = settings.get(ReplicationSettings.class).zone(settings.get(ServerSettings.class));
     this.remotes = remotes;
   }
 
-  /// The current settings.
-  public SemiSyncConfig config() {
-    return config.get();
+  public boolean isEnabled() {
+    return settings.get(ReplicationSettings.class).mode() == ReplicationSettings.Mode.SEMI_SYNC;
+  }
+
+  /// How long an entry waits for a second zone.
+  Duration timeout() {
+    return settings.get(ReplicationSettings.class).semiSyncTimeout();
   }
 
   /// The ids of the Regions that commit without a second zone, ascending.
   public synchronized List<Long> fallbackRegions() {
-    return config().enabled() ? List.copyOf(fallbacks) : List.of();
+    return isEnabled() ? List.copyOf(fallbacks) : List.of();
   }
 
   /// The store's zone; empty if unknown.
-  String zone(long storeId) {
+  public String zone(long storeId) {
     var status = remotes.last(storeId);
-    return storeId == store ? config().zone() : status == null ? "" : status.zone();
+    return storeId == store ? zone : status == null ? "" : status.zone();
   }
 
   /// False if waiting is pointless: the Region has no replica in another zone, or all of them have
@@ -51,14 +59,14 @@ public final class SemiSync {
 
   private boolean mayBeSecondZone(long other) {
     var status = remotes.last(other);
-    var settings = config();
-    if (remotes.isSilentFor(other, settings.timeout())) {
+
+    if (remotes.isSilentFor(other, timeout())) {
       return false;
     }
     return status == null
         || (!status.zone().isEmpty()
-            && !status.zone().equals(settings.zone())
-            && status.diskLatencyMillis() < settings.timeout().toMillis());
+            && !status.zone().equals(zone)
+            && status.diskLatencyMillis() < timeout().toMillis());
   }
 
   synchronized void onFallback(long region) {
@@ -66,8 +74,8 @@ public final class SemiSync {
       log.atWarn()
           .addKeyValue("region", region)
           .log(
-              "semi-sync replication falls back to a plain majority: no second zone acknowledges writes in time;"
-                  + " check the other zones and the placement of replicas");
+              "semi-sync replication falls back to a plain majority: no second zone acknowledges"
+                  + " writes in time; check the other zones and the placement of replicas");
     }
     fallbacks.add(region);
   }

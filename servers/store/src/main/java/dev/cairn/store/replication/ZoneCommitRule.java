@@ -27,7 +27,7 @@ public final class ZoneCommitRule {
 
   /// See [dev.cairn.raft.RaftPolicy#commitLimit].
   public long commitLimit(Region region, long index, LongUnaryOperator match) {
-    if (!semiSync.config().enabled()) {
+    if (!semiSync.isEnabled()) {
       return index;
     }
     quorumIndex = index;
@@ -53,11 +53,11 @@ public final class ZoneCommitRule {
 
   /// Advances the leader's wait by one tick of the given length.
   public void tick(Region region, Duration tick) {
-    var config = semiSync.config();
-    if (!config.enabled()) {
+
+    if (!semiSync.isEnabled()) {
       reset();
     } else if (twoZoneIndex >= checkpoint) {
-      if (waitedNanos <= config.timeout().toNanos() / 2) {
+      if (waitedNanos <= semiSync.timeout().toNanos() / 2) {
         endFallback();
       }
       checkpoint = quorumIndex;
@@ -65,7 +65,8 @@ public final class ZoneCommitRule {
     } else {
       waitedNanos += tick.toNanos();
       if (!fallback
-          && (waitedNanos >= config.timeout().toNanos() || !semiSync.mayReachSecondZone(region))) {
+          && (waitedNanos >= semiSync.timeout().toNanos()
+              || !semiSync.mayReachSecondZone(region))) {
         fallback = true;
         semiSync.onFallback(regionId);
       }

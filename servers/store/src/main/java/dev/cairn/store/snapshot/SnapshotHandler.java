@@ -13,7 +13,6 @@ import dev.cairn.store.lifecycle.PendingPeerCreations;
 import dev.cairn.store.merge.MergeHandler;
 import dev.cairn.store.message.LifecycleMessage;
 import dev.cairn.store.peer.LocalPeer;
-import dev.cairn.store.peer.PeerConfig;
 import dev.cairn.store.peer.PeerLifecycle;
 import dev.cairn.store.peer.PeerServices;
 import dev.cairn.store.region.ApplyState;
@@ -69,7 +68,7 @@ public final class SnapshotHandler {
   }
 
   public void send(PeerRef to) {
-    if (createdBySplit && ticks < PeerConfig.SPLIT_WAIT_TICKS) {
+    if (createdBySplit && ticks < PeerServices.SPLIT_WAIT_TICKS) {
       // The other store gets the data as soon as it applies the split.
       group.refuseSnapshot(to.id());
       return;

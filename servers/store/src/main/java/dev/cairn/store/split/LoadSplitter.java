@@ -3,18 +3,17 @@ package dev.cairn.store.split;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.Redaction.UserText;
 import dev.cairn.base.bytes.RegionBounds;
+import dev.cairn.base.config.Settings;
 import dev.cairn.base.env.Env;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.multiraft.MultiRaft;
 import dev.cairn.store.load.AutoSplitController;
-import dev.cairn.store.load.LoadSplitLimits;
 import dev.cairn.store.message.ApplyResult;
 import dev.cairn.store.message.PeerMessage;
 import dev.cairn.store.message.SplitMessage;
 import dev.cairn.store.message.SplitOutcome;
 import dev.cairn.store.peer.RegionMap;
 import java.util.List;
-import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,11 +33,11 @@ public final class LoadSplitter {
       Env env,
       RegionMap regions,
       MultiRaft<PeerMessage, ApplyResult> multiRaft,
-      Supplier<LoadSplitLimits> limits) {
+      Settings settings) {
     this.env = env;
     this.regions = regions;
     this.multiRaft = multiRaft;
-    this.watch = new AutoSplitController(limits, env.random());
+    this.watch = new AutoSplitController(settings, env.random());
     this.lastCheckNanos = env.clock().monotonicNanos();
   }
 

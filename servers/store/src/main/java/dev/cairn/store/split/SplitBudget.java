@@ -2,7 +2,7 @@ package dev.cairn.store.split;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.rate.TokenBucket;
-import dev.cairn.store.peer.SplitLimits;
+import dev.cairn.store.config.CoprocessorSettings;
 import dev.cairn.store.region.RegionSize;
 
 /// Paces the splits of Regions that are too large only before compression. Releases up to 0.4
@@ -22,8 +22,8 @@ final class SplitBudget {
   }
 
   /// Whether an oversized Region may split now. Otherwise a later check asks again.
-  synchronized boolean allows(SplitLimits limits, RegionSize compressed) {
-    if (limits.parts(compressed) > 1) {
+  synchronized boolean allows(CoprocessorSettings limits, RegionSize compressed) {
+    if (compressed.parts(limits) > 1) {
       return true;
     }
     long now = clock.monotonicNanos();

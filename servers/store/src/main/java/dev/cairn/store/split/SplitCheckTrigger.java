@@ -1,10 +1,11 @@
 package dev.cairn.store.split;
 
+import dev.cairn.base.config.Settings;
 import dev.cairn.base.env.Clock;
 import dev.cairn.raft.log.Entry;
-import dev.cairn.store.peer.SplitLimits;
+import dev.cairn.store.config.CoprocessorSettings;
+import dev.cairn.store.config.RaftstoreSettings;
 import java.util.List;
-import java.util.function.Supplier;
 
 /// Decides when a leader's Region needs a split check: initially, after enough writes that it may
 /// be too large, and periodically.
@@ -12,15 +13,15 @@ import java.util.function.Supplier;
 /// Thread: the peer's poller.
 final class SplitCheckTrigger {
   private final Clock clock;
-  private final Supplier<SplitLimits> limits;
+  private final Settings settings;
   private boolean known;
   private long measuredNanos;
   private long writtenBytes;
   private boolean measuring;
 
-  SplitCheckTrigger(Supplier<SplitLimits> limits, Clock clock) {
+  SplitCheckTrigger(Settings settings, Clock clock) {
     this.clock = clock;
-    this.limits = limits;
+    this.settings = settings;
   }
 
   void onCommitted(List<Entry> entries) {
@@ -31,12 +32,16 @@ final class SplitCheckTrigger {
 
   /// Whether the last measured size is still accurate enough.
   boolean isSizeKnown() {
-    return known && !measuring && writtenBytes < Math.max(1, limits.get().checkDiffBytes());
+    var raftstore = settings.get(RaftstoreSettings.class);
+    return known
+        && !measuring
+        && writtenBytes < raftstore.splitCheckDiffBytes(settings.get(CoprocessorSettings.class));
   }
 
   /// Returns whether to check now. If so, [#onChecked] or [#onFailed] must follow.
   boolean tryBegin() {
-    boolean fresh = clock.monotonicNanos() - measuredNanos < limits.get().refresh().toNanos();
+    var refresh = settings.get(RaftstoreSettings.class).regionSizeRefreshInterval();
+    boolean fresh = clock.monotonicNanos() - measuredNanos < refresh.toNanos();
     if (measuring || (isSizeKnown() && fresh)) {
       return false;
     }

@@ -2,7 +2,6 @@ package dev.cairn.store.split;
 
 import dev.cairn.raft.log.Entry;
 import dev.cairn.store.peer.LocalPeer;
-import dev.cairn.store.peer.PeerConfig;
 import java.util.List;
 
 /// Schedules the split checks of a leader, which estimate its Region's size and choose split keys.
@@ -13,7 +12,7 @@ public final class SplitChecker {
   private static final int HALVES = 2;
 
   private final LocalPeer peer;
-  private final PeerConfig config;
+
   private final SplitCheckWorker worker;
   private final SplitCheckTrigger trigger;
   private final RegionMeasurer measurer;
@@ -21,10 +20,10 @@ public final class SplitChecker {
 
   public SplitChecker(LocalPeer peer, SplitCheckWorker worker) {
     this.peer = peer;
-    this.config = peer.services().config();
+
     this.worker = worker;
     this.measurer = new RegionMeasurer(peer.group().id());
-    this.trigger = new SplitCheckTrigger(config.split(), peer.services().clock());
+    this.trigger = new SplitCheckTrigger(peer.services().settings(), peer.services().clock());
   }
 
   public void onCommitted(List<Entry> entries) {
@@ -51,7 +50,8 @@ public final class SplitChecker {
   /// Checks periodically. The Region id staggers the checks of different Regions.
   public void tick() {
     ticks++;
-    if ((ticks + peer.group().id()) % config.ticks(config.split().get().interval()) == 0) {
+    var config = peer.services().raftstore();
+    if ((ticks + peer.group().id()) % config.ticks(config.splitRegionCheckTickInterval()) == 0) {
       checkIfDue();
     }
   }

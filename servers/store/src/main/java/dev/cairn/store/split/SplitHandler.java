@@ -1,9 +1,11 @@
 package dev.cairn.store.split;
 
 import dev.cairn.base.bytes.Redaction.UserText;
+import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.multiraft.group.Group;
 import dev.cairn.store.command.LogEntryCodec;
+import dev.cairn.store.config.StorageSettings;
 import dev.cairn.store.heartbeat.RegionHeartbeatReporter;
 import dev.cairn.store.lifecycle.LifecycleHandler;
 import dev.cairn.store.message.ApplyResult;
@@ -133,12 +135,12 @@ public final class SplitHandler {
     var invalid =
         keys.size() > REQUEST_KEYS_MAX
             ? "a region is split at up to %d keys at once".formatted(REQUEST_KEYS_MAX)
-            : SplitCommand.validateKeys(keys, region, services.config().encodedKeys());
+            : SplitCommand.validateKeys(keys, region, hasEncodedKeys());
     if (invalid != null) {
       SplitQueue.reject(request.callback(), new RegionError.BadSplit(invalid));
       return;
     }
-    new SplitBatches(KEYS_MAX, services.config().rightDerive(), this::askForIds)
+    new SplitBatches(KEYS_MAX, services.raftstore().rightDeriveWhenSplit(), this::askForIds)
         .run(new SplitMessage.Request(request.version(), keys, request.callback()));
   }
 
@@ -187,7 +189,8 @@ public final class SplitHandler {
           new SplitCommand.Part(request.keys().get(i), ids.get(i).region(), ids.get(i).peers()));
     }
     var region = peer.region();
-    var split = new SplitCommand(region.epoch(), services.config().rightDerive(), parts);
+    var split =
+        new SplitCommand(region.epoch(), services.raftstore().rightDeriveWhenSplit(), parts);
     byte[] entry = LogEntryCodec.split(split.encode());
     long limit = services.entryBytesMax();
     if (entry.length > limit) {
@@ -250,5 +253,9 @@ public final class SplitHandler {
         .addKeyValue("region", group.id())
         .addKeyValue("reason", new UserText(reason))
         .log(message);
+  }
+
+  private boolean hasEncodedKeys() {
+    return services.settings().get(StorageSettings.class).rawFormat() == RawFormat.V2;
   }
 }

@@ -3,11 +3,14 @@ package dev.cairn.store.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.config.ConfigRecords;
+import dev.cairn.base.config.Settings;
 import dev.cairn.engine.replicated.DiskUsage;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionError;
+import dev.cairn.store.config.StorageSettings;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,7 +18,10 @@ import org.junit.jupiter.api.Test;
 final class DiskUsageTrackerTest {
   private static final long GIB = 1L << 30;
 
-  private final DiskUsageTracker tracker = new DiskUsageTracker(1, () -> 5 * GIB);
+  private final DiskUsageTracker tracker =
+      new DiskUsageTracker(
+          1,
+          Settings.defaultsWith(ConfigRecords.with(StorageSettings.DEFAULT, "reserve-space=5GiB")));
 
   private static Region regionOn(long... stores) {
     var peers = new ArrayList<Peer>();
@@ -68,7 +74,10 @@ final class DiskUsageTrackerTest {
 
   @Test
   void withoutAReserveNothingIsRefused() {
-    var none = new DiskUsageTracker(1, () -> 0);
+    var none =
+        new DiskUsageTracker(
+            1,
+            Settings.defaultsWith(ConfigRecords.with(StorageSettings.DEFAULT, "reserve-space=0")));
     none.updateLocalSpace(0, 500 * GIB);
     assertThat(none.localUsage()).isEqualTo(DiskUsage.NORMAL);
   }

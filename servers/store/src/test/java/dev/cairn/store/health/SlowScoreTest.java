@@ -2,6 +2,7 @@ package dev.cairn.store.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.store.config.DiskSettings;
 import org.junit.jupiter.api.Test;
 
 final class SlowScoreTest {
@@ -10,7 +11,7 @@ final class SlowScoreTest {
   private DiskState sample(int count, long probeMillis, long blockedMillis) {
     var state = DiskState.HEALTHY;
     for (int i = 0; i < count; i++) {
-      state = score.sample(probeMillis, blockedMillis, DiskThresholds.DEFAULT);
+      state = score.sample(probeMillis, blockedMillis, DiskSettings.DEFAULT);
     }
     return state;
   }

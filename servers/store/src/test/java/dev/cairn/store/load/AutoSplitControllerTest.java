@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.MemComparable;
+import dev.cairn.base.config.Settings;
 import dev.cairn.base.env.RandomSource;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Region;
@@ -24,7 +25,7 @@ final class AutoSplitControllerTest {
 
   private final Random random = new Random(7);
   private final AutoSplitController controller =
-      new AutoSplitController(() -> LoadSplitLimits.DEFAULT, random());
+      new AutoSplitController(Settings.DEFAULTS, random());
   private final ReadLoad load = new ReadLoad();
   private final Region region = new Region(1, KeyRange.ALL, new Epoch(1, 1), List.of());
 

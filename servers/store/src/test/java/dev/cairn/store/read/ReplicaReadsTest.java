@@ -3,6 +3,8 @@ package dev.cairn.store.read;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.config.ConfigRecords;
+import dev.cairn.base.config.Settings;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.engine.memory.MemoryEngine;
 import dev.cairn.engine.memory.MemoryOptions;
@@ -16,6 +18,7 @@ import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.GroupResolvedTs;
 import dev.cairn.multiraft.transport.OutgoingSnapshot;
 import dev.cairn.multiraft.transport.Transport;
+import dev.cairn.store.config.StorageSettings;
 import dev.cairn.store.disk.DiskUsageTracker;
 import dev.cairn.store.peer.ReadDelegate;
 import dev.cairn.store.peer.RegionMap;
@@ -65,7 +68,10 @@ final class ReplicaReadsTest {
               leader.store(),
               regions,
               transport(),
-              new DiskUsageTracker(leader.store(), () -> 0),
+              new DiskUsageTracker(
+                  leader.store(),
+                  Settings.defaultsWith(
+                      ConfigRecords.with(StorageSettings.DEFAULT, "reserve-space=0"))),
               env.clock(),
               new ReplicaReads.RaftState(_ -> false, _ -> COMMITTED));
       LongConsumer publish = ts -> reads.publishResolvedTs(Map.<RegionView, Long>of(delegate, ts));

@@ -7,16 +7,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.MemComparable;
+import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.memory.MemoryEngine;
 import dev.cairn.engine.memory.MemoryOptions;
 import dev.cairn.engine.rocks.RocksEngine;
 import dev.cairn.engine.rocks.RocksOptions;
-import dev.cairn.store.peer.SplitLimits;
+import dev.cairn.store.config.CoprocessorSettings;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -65,8 +65,10 @@ final class RegionSizeTest {
   @Test
   void onlyTransactionalVersionsCountTowardsTheKeyLimit() {
     var limits =
-        new SplitLimits(
-            Duration.ofSeconds(1), Duration.ofSeconds(1), 1 << 30, 2L << 30, 7, 10, 100);
+        ConfigRecords.with(
+            CoprocessorSettings.DEFAULT,
+            "region-split-size=1GiB,region-max-size=2GiB,"
+                + "region-split-keys=7,region-max-keys=10,batch-split-limit=100");
     try (var engine = new MemoryEngine(SystemEnv.create().disk(), MemoryOptions.WITHOUT_WAL)) {
       try (var batch = engine.batch()) {
         for (int i = 0; i < 1_000; i++) {
@@ -74,14 +76,14 @@ final class RegionSizeTest {
         }
         engine.write(batch);
       }
-      assertThat(limits.parts(RegionSize.measure(engine, KeyRange.ALL))).isEqualTo(1);
+      assertThat(RegionSize.measure(engine, KeyRange.ALL).parts(limits)).isEqualTo(1);
 
       for (int i = 10; i < 31; i++) {
         write(engine, "x" + i, 1);
       }
       var size = RegionSize.measure(engine, KeyRange.ALL);
-      assertThat(limits.parts(size)).isEqualTo(3);
-      assertThat(limits.isSplitByVersions(size)).isTrue();
+      assertThat(size.parts(limits)).isEqualTo(3);
+      assertThat(size.isSplitByVersions(limits)).isTrue();
       assertThat(RegionSize.splitKeys(engine, ColumnFamily.WRITE, KeyRange.ALL, 3))
           .hasSize(2)
           .allMatch(key -> key.bytes()[0] == 'x');

@@ -3,11 +3,15 @@ package dev.cairn.store.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.config.ConfigRecords;
+import dev.cairn.base.config.Settings;
 import dev.cairn.base.testing.ManualClock;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.multiraft.transport.StoreStatus;
+import dev.cairn.store.config.ReplicationSettings;
+import dev.cairn.store.config.ServerSettings;
 import dev.cairn.store.health.RemoteStoreTracker;
 import java.time.Duration;
 import java.util.function.LongUnaryOperator;
@@ -24,10 +28,15 @@ final class ZoneCommitRuleTest {
           new Epoch(1, 1),
           Stream.of(1, 2, 3).map(id -> new Peer(id, id, Peer.Role.VOTER)).toList());
 
-  private SemiSyncConfig config = new SemiSyncConfig(true, "a", Duration.ofSeconds(4));
+  private record Tables(ServerSettings server, ReplicationSettings replication) {}
+
+  private Tables config =
+      ConfigRecords.with(
+          ConfigRecords.defaults(Tables.class),
+          "server.labels=zone=a,replication.mode=semi-sync,replication.semi-sync-timeout=4s");
   private final ManualClock clock = new ManualClock(0, 0);
   private final RemoteStoreTracker remotes = new RemoteStoreTracker(clock, TICK);
-  private final SemiSync semiSync = new SemiSync(1, () -> config, remotes);
+  private final SemiSync semiSync = new SemiSync(1, Settings.of(() -> config), remotes);
   private final ZoneCommitRule rule = new ZoneCommitRule(7, semiSync);
 
   ZoneCommitRuleTest() {
@@ -79,7 +88,7 @@ final class ZoneCommitRuleTest {
   @Test
   void switchingTheModeOffReleasesCommits() {
     assertThat(limitAfter(1, 20, 10)).isEqualTo(10);
-    config = SemiSyncConfig.OFF;
+    config = ConfigRecords.with(config, "replication.mode=majority");
     assertThat(limitAfter(0, 20, 10)).isEqualTo(20);
   }
 

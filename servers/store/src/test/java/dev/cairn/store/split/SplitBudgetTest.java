@@ -3,7 +3,7 @@ package dev.cairn.store.split;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.testing.ManualClock;
-import dev.cairn.store.peer.SplitLimits;
+import dev.cairn.store.config.CoprocessorSettings;
 import dev.cairn.store.region.RegionSize;
 import java.time.Duration;
 import java.util.stream.IntStream;
@@ -15,7 +15,9 @@ final class SplitBudgetTest {
 
   private long allowedOfAThousand(long compressedMib) {
     var size = new RegionSize(compressedMib << 20, 0, 0);
-    return IntStream.range(0, 1_000).filter(_ -> budget.allows(SplitLimits.DEFAULT, size)).count();
+    return IntStream.range(0, 1_000)
+        .filter(_ -> budget.allows(CoprocessorSettings.DEFAULT, size))
+        .count();
   }
 
   @Test

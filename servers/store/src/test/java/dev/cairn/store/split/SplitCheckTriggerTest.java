@@ -2,21 +2,21 @@ package dev.cairn.store.split;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.base.config.ConfigRecords;
+import dev.cairn.base.config.Settings;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.EntryKind;
-import dev.cairn.store.peer.SplitLimits;
-import java.time.Duration;
+import dev.cairn.store.config.RaftstoreSettings;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class SplitCheckTriggerTest {
   @Test
   void aCheckIsDueOnceTheCheckDiffIsWritten() {
-    var limits =
-        new SplitLimits(
-            Duration.ofSeconds(1), Duration.ofDays(1), 1 << 30, 2L << 30, 7, 10, 100, 20);
-    var trigger = new SplitCheckTrigger(() -> limits, SystemEnv.create().clock());
+    var raftstore = ConfigRecords.with(RaftstoreSettings.DEFAULT, "region-split-check-diff=20");
+    var trigger =
+        new SplitCheckTrigger(Settings.defaultsWith(raftstore), SystemEnv.create().clock());
     assertThat(trigger.tryBegin()).isTrue();
     trigger.onChecked();
 

@@ -7,7 +7,7 @@ import dev.cairn.base.env.SystemProcess;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.rocks.RocksEngine;
 import dev.cairn.engine.rocks.RocksOptions;
-import dev.cairn.server.config.ComponentConfigs;
+import dev.cairn.server.config.EngineConfigs;
 import dev.cairn.server.config.MachineDefaults;
 import dev.cairn.server.config.StoreServerConfig;
 import dev.cairn.server.memory.JvmMemory;
@@ -72,13 +72,13 @@ public final class BareEngines {
             limit, new SystemMemory(limit.bytes(), jvm.heapMib() << 20, jvm.directMib() << 20));
     var machine = SystemLimits.read();
     var defaults = new MachineDefaults(machine.cores(), plan, machine.descriptorsMax());
-    var store = ComponentConfigs.engine(defaults.applyTo(StoreServerConfig.DEFAULT), plan);
+    var store = EngineConfigs.engine(defaults.applyTo(StoreServerConfig.DEFAULT), plan);
     return new RocksOptions(
         true,
         store.blockCacheBytes(),
         store.memtableBytes(),
-        store.openFilesMax(),
-        store.backgroundJobsMax());
+        store.settings().maxOpenFiles(),
+        store.settings().maxBackgroundJobs());
   }
 
   private static void write(RocksEngine engine, Load load) {

@@ -2,7 +2,7 @@ package dev.cairn.it.cluster;
 
 import dev.cairn.it.cluster.LoopbackPlacement.Proxies;
 import dev.cairn.pd.metadata.raft.RaftTimingConfig;
-import dev.cairn.store.health.DiskThresholds;
+import dev.cairn.store.config.DiskSettings;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -152,8 +152,8 @@ public final class ClusterOptions {
   public ClusterOptions diskFaults() {
     preparations.add(cluster -> DiskFaults.install(cluster.home(), cluster.stores()));
     return storeSettings(
-        "disk.slow-threshold=" + DiskThresholds.DEFAULT.slow().toMillis() + "ms",
-        "disk.hang-threshold=" + DiskThresholds.DEFAULT.hang().toMillis() + "ms");
+        "disk.slow-threshold=" + DiskSettings.DEFAULT.slowThreshold().toMillis() + "ms",
+        "disk.hang-threshold=" + DiskSettings.DEFAULT.hangThreshold().toMillis() + "ms");
   }
 
   /// Runs all servers in this JVM.

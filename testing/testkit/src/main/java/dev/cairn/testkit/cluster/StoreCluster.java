@@ -3,6 +3,8 @@ package dev.cairn.testkit.cluster;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.config.ByteSize;
+import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.config.Settings;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
@@ -28,19 +30,19 @@ import dev.cairn.raft.RaftConfig;
 import dev.cairn.store.Store;
 import dev.cairn.store.StoreConfig;
 import dev.cairn.store.command.ChangePeers;
+import dev.cairn.store.config.CoprocessorSettings;
+import dev.cairn.store.config.DiskSettings;
+import dev.cairn.store.config.RaftEngineSettings;
+import dev.cairn.store.config.RaftstoreSettings;
+import dev.cairn.store.config.ReadpoolSettings;
+import dev.cairn.store.config.StorageSettings;
 import dev.cairn.store.flow.FlowLimits;
-import dev.cairn.store.health.DiskMonitorConfig;
-import dev.cairn.store.health.DiskThresholds;
 import dev.cairn.store.lifecycle.Bootstrap;
-import dev.cairn.store.load.LoadSplitLimits;
 import dev.cairn.store.message.SplitOutcome;
 import dev.cairn.store.pd.LocalRecoveryPlan;
 import dev.cairn.store.pd.PdGateway;
 import dev.cairn.store.pd.RegionBuckets;
 import dev.cairn.store.pd.RegionScheduleCommand;
-import dev.cairn.store.peer.PeerConfig;
-import dev.cairn.store.peer.SplitLimits;
-import dev.cairn.store.replication.SemiSyncConfig;
 import dev.cairn.store.split.SplitReplay;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -61,13 +63,34 @@ public final class StoreCluster implements AutoCloseable {
   private static final Duration TICK = Duration.ofMillis(20);
   private static final long RAFT_LOG_BYTES_DEFAULT = 1L << 30;
 
+  /// Outlasts the pauses of a busy machine.
+  private static final int ELECTION_TICKS = 50;
+
   /// A busy machine looks like a degraded disk, which would move leaders and wake up Regions.
-  private static final DiskThresholds NEVER_DEGRADED =
-      new DiskThresholds(Duration.ofMinutes(1), Duration.ofMinutes(10), false);
+  private static final DiskSettings NEVER_DEGRADED =
+      ConfigRecords.with(
+          DiskSettings.DEFAULT, "slow-threshold=1m,hang-threshold=10m,evict-leaders=false");
+
+  private static final RaftstoreSettings RAFTSTORE =
+      ConfigRecords.copy(
+          RaftstoreSettings.DEFAULT,
+          Map.ofEntries(
+              Map.entry("raftBaseTickInterval", TICK),
+              Map.entry("raftElectionTimeoutTicks", ELECTION_TICKS),
+              Map.entry("raftStoreMaxLeaderLease", TICK.multipliedBy(40)),
+              Map.entry("readTimeout", Duration.ofSeconds(2)),
+              Map.entry("pdHeartbeatTickInterval", Duration.ofSeconds(1)),
+              Map.entry("pdStoreHeartbeatTickInterval", Duration.ofSeconds(1)),
+              Map.entry("maxLeaderMissingDuration", Duration.ofSeconds(1)),
+              Map.entry("maxPeerDownDuration", Duration.ofSeconds(30)),
+              Map.entry("raftLogGcTickInterval", TICK.multipliedBy(10)),
+              Map.entry("raftLogGcThreshold", 50L),
+              Map.entry("raftLogGcSizeLimit", ByteSize.ofMib(1))));
 
   private final Env env = SystemEnv.create();
   private final Path root;
-  private final SplitLimits limits;
+  private final RaftstoreSettings raftstore;
+  private final CoprocessorSettings limits;
   private final List<Throwable> failures = new CopyOnWriteArrayList<>();
   private final DirectNetwork network;
   private final InMemoryPdGateway pd = new InMemoryPdGateway();
@@ -80,12 +103,17 @@ public final class StoreCluster implements AutoCloseable {
 
   /// An empty cluster with its files under `root`.
   public StoreCluster(Path root) {
-    this(root, SplitLimits.DEFAULT);
+    this(root, RAFTSTORE, CoprocessorSettings.DEFAULT);
   }
 
-  /// An empty cluster whose Regions split when they exceed `limits`.
-  public StoreCluster(Path root, SplitLimits limits) {
+  /// An empty cluster whose Regions split soon after they exceed `limits`.
+  public StoreCluster(Path root, CoprocessorSettings limits) {
+    this(root, ConfigRecords.with(RAFTSTORE, "split-region-check-tick-interval=100ms"), limits);
+  }
+
+  private StoreCluster(Path root, RaftstoreSettings raftstore, CoprocessorSettings limits) {
     this.root = root;
+    this.raftstore = raftstore;
     this.limits = limits;
     this.network = new DirectNetwork(env, root.resolve("network"), failures::add);
   }
@@ -113,49 +141,24 @@ public final class StoreCluster implements AutoCloseable {
   }
 
   private StoreConfig config(Path dir, FlowLimits flow) {
-    // The election timeout outlasts the pauses of a busy machine.
-    var raft = new RaftConfig(50, 2, 1 << 20, 256, 64L << 20, 8L << 20, true, true, false);
-    var peer =
-        new PeerConfig(
-            TICK,
-            TICK.multipliedBy(40),
-            Duration.ofSeconds(2),
-            Duration.ofSeconds(1),
-            Duration.ofSeconds(1),
-            Duration.ofSeconds(30),
-            TICK.multipliedBy(10),
-            50,
-            1 << 20,
-            8 << 20,
-            true,
-            () -> limits,
-            32 << 10,
-            false);
-    return new StoreConfig(
-        dir,
+    var raft =
+        new RaftConfig(ELECTION_TICKS, 2, 1 << 20, 256, 64L << 20, 8L << 20, true, true, false);
+    var multiRaft =
         new MultiRaftConfig(
-            2,
-            2,
-            TICK,
-            raft,
-            20,
-            4096,
-            (writes, delay) -> pacing.pauseNanos(writes, delay),
-            Settings.DEFAULTS),
-        peer,
-        2,
-        1024,
-        Duration.ofSeconds(1),
-        Duration.ofMinutes(10),
-        32,
-        64 << 20,
-        () -> flow,
-        () -> 1 << 20,
-        raftLogBytesMax,
-        () -> LoadSplitLimits.DEFAULT,
-        new DiskMonitorConfig(dir.resolve("raft"), dir.resolve("db"), () -> NEVER_DEGRADED),
-        () -> SemiSyncConfig.OFF,
-        0);
+            2, 2, TICK, raft, 20, 4096, (writes, delay) -> pacing.pauseNanos(writes, delay));
+    var storage =
+        ConfigRecords.with(StorageSettings.DEFAULT, "reserve-space=1MiB").withDataDir(dir);
+    var settings =
+        Settings.defaultsWith(
+            storage,
+            raftstore,
+            ConfigRecords.with(limits, "region-bucket-size=32KiB"),
+            ConfigRecords.with(ConfigRecords.defaults(ReadpoolSettings.class), "max-tasks=1024"),
+            ConfigRecords.with(
+                ConfigRecords.defaults(RaftEngineSettings.class),
+                "purge-threshold=" + raftLogBytesMax),
+            NEVER_DEGRADED);
+    return new StoreConfig(settings, storage.engineDirectory(), multiRaft, () -> flow, 64 << 20);
   }
 
   /// Crashes a store: it loses unflushed engine data but keeps its Raft log.

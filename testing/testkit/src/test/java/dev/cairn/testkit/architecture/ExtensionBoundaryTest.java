@@ -17,11 +17,9 @@ final class ExtensionBoundaryTest {
   private static final Exemptions USERS_OF_FEATURES =
       Exemptions.of(
           "server.feature",
-          // The list of the extensions, and the list of their settings.
+          // The list of the extensions, and the list of all tables of settings.
           "server.StoreExtensions",
-          "server.config.StoreConfigExtension",
-          // It is a public API, so it cannot move to its feature's package.
-          "server.config.LogBackupSettings");
+          "server.config.StoreServerConfig");
 
   private static DescribedPredicate<JavaClass> features(String root) {
     return resideInAnyPackage(

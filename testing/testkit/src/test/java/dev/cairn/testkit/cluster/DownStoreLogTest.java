@@ -6,7 +6,7 @@ import static dev.cairn.testkit.cluster.ClusterSetup.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.engine.replicated.WriteOutcome;
-import dev.cairn.store.peer.PeerConfig;
+import dev.cairn.store.peer.PeerServices;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -82,13 +82,13 @@ final class DownStoreLogTest {
     put(1200, "v".repeat(100));
     var log = cluster.raftLog(2);
     until(() ->
-        log.lastIndex(region) - log.truncatedIndex(region) <= PeerConfig.MERGE_TAIL_ENTRIES_MAX);
+        log.lastIndex(region) - log.truncatedIndex(region) <= PeerServices.MERGE_TAIL_ENTRIES_MAX);
     // After an election, store 2 may have truncated further as the leader.
     assertThat(log)
         .satisfiesAnyOf(
             _ ->
                 assertThat(log.lastIndex(region) - log.truncatedIndex(region))
-                    .isEqualTo(PeerConfig.MERGE_TAIL_ENTRIES_MAX),
+                    .isEqualTo(PeerServices.MERGE_TAIL_ENTRIES_MAX),
             _ -> assertThat(log.lastTerm(region)).isGreaterThan(firstTerm));
   }
 }

@@ -6,6 +6,7 @@ import static dev.cairn.testkit.cluster.ClusterSetup.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.RawFormat;
@@ -17,8 +18,8 @@ import dev.cairn.engine.replicated.WriteCommand;
 import dev.cairn.engine.replicated.WriteOutcome;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.raft.Message;
+import dev.cairn.store.config.CoprocessorSettings;
 import dev.cairn.store.message.SplitOutcome;
-import dev.cairn.store.peer.SplitLimits;
 import dev.cairn.store.region.LocalStateStorage;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -189,14 +190,9 @@ final class StoreClusterTest extends StoreClusterFixture {
   void anOversizedRegionSplits() throws IOException {
     cluster.close();
     var limits =
-        new SplitLimits(
-            Duration.ofMillis(100),
-            Duration.ofMinutes(10),
-            64 << 10,
-            96 << 10,
-            1L << 40,
-            1L << 41,
-            3);
+        ConfigRecords.with(
+            CoprocessorSettings.DEFAULT,
+            "region-split-size=64KiB,region-max-size=96KiB,batch-split-limit=3");
     startOn(new StoreCluster(root.resolve("small"), limits));
     var value = "v".repeat(1 << 10);
     for (int i = 0; i < 200; i++) {
@@ -241,14 +237,9 @@ final class StoreClusterTest extends StoreClusterFixture {
   void aRegionReportsItsBucketsToPd() throws IOException {
     cluster.close();
     var limits =
-        new SplitLimits(
-            Duration.ofMillis(100),
-            Duration.ofMinutes(10),
-            256 << 10,
-            384 << 10,
-            1L << 40,
-            1L << 41,
-            3);
+        ConfigRecords.with(
+            CoprocessorSettings.DEFAULT,
+            "region-split-size=256KiB,region-max-size=384KiB,batch-split-limit=3");
     startOn(new StoreCluster(root.resolve("buckets"), limits));
     assertThat(cluster.buckets()).isEmpty();
     // Incompressible values.

@@ -1,6 +1,5 @@
 package dev.cairn.multiraft.transport.grpc;
 
-import dev.cairn.base.config.Settings;
 import io.grpc.Channel;
 import java.time.Duration;
 import java.util.function.LongUnaryOperator;
@@ -11,22 +10,18 @@ import kvproto.tikvpb.TikvGrpc;
 /// @param maxBandwidth bytes per second by store id, 0 for no limit; may change at any time
 /// @param retryInterval the first delay before reconnecting; it doubles with each failure
 /// @param maxRetryInterval the longest delay
+/// @param isCompressed whether messages and snapshots are sent with gzip
 public record LinkConfig(
     LongUnaryOperator maxBandwidth,
     Duration retryInterval,
     Duration maxRetryInterval,
-    Settings settings) {
+    boolean isCompressed) {
   /// No bandwidth limit.
   public static final LinkConfig DEFAULT =
-      new LinkConfig(_ -> 0, Duration.ofMillis(100), Duration.ofSeconds(2), Settings.DEFAULTS);
-
-  /// Whether messages and snapshots are sent with gzip.
-  boolean isCompressed() {
-    return !settings.get(LinkSettings.class).grpcCompressionType().equals("none");
-  }
+      new LinkConfig(_ -> 0, Duration.ofMillis(100), Duration.ofSeconds(2), false);
 
   TikvGrpc.TikvStub stub(Channel channel) {
     var stub = TikvGrpc.newStub(channel);
-    return isCompressed() ? stub.withCompression("gzip") : stub;
+    return isCompressed ? stub.withCompression("gzip") : stub;
   }
 }

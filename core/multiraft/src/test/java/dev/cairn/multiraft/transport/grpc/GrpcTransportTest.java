@@ -2,7 +2,6 @@ package dev.cairn.multiraft.transport.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.base.config.Settings;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.multiraft.transport.AddressBook;
@@ -177,8 +176,8 @@ final class GrpcTransportTest {
             .addStreamTracerFactory(new ByteCounter(wireBytes))
             .build()
             .start();
-    var settings = Settings.defaultsWith(new LinkSettings(isCompressed ? "gzip" : "none"));
-    var config = new LinkConfig(_ -> 0, Duration.ofSeconds(1), Duration.ofSeconds(1), settings);
+
+    var config = new LinkConfig(_ -> 0, Duration.ofSeconds(1), Duration.ofSeconds(1), isCompressed);
     try (var sender =
         new GrpcTransport(
             () -> 1, addresses, channels, new ByteRateLimiter(1 << 20), env, config)) {

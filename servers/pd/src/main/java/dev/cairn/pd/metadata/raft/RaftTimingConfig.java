@@ -1,6 +1,5 @@
 package dev.cairn.pd.metadata.raft;
 
-import dev.cairn.base.config.Settings;
 import dev.cairn.multiraft.MultiRaftConfig;
 import dev.cairn.multiraft.group.PacingPolicy;
 import dev.cairn.raft.RaftConfig;
@@ -43,7 +42,6 @@ public record RaftTimingConfig(
   MultiRaftConfig toMultiRaftConfig() {
     var raft =
         new RaftConfig(electionTicks, 2, 1 << 20, 256, 256L << 20, 8L << 20, true, true, true);
-    return new MultiRaftConfig(
-        1, 1, tick, raft, 0, MAILBOX_CAPACITY, PacingPolicy.NEVER, Settings.DEFAULTS);
+    return new MultiRaftConfig(1, 1, tick, raft, 0, MAILBOX_CAPACITY, PacingPolicy.NEVER);
   }
 }

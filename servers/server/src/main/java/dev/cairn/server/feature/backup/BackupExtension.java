@@ -31,7 +31,6 @@ import io.grpc.BindableService;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import kvproto.cairnpb.ClaimingStore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,7 +47,7 @@ public final class BackupExtension implements StoreExtension {
   private static final long BR_RANGE_BYTES_ON_FULL_DISK = 4 << 20;
 
   private final StoreContext context;
-  private final Supplier<LogBackupLimits> limits;
+
   private final PlaintextPolicy policy;
   private final RangeDeletionGuard guard;
   private final RestoreLatches latches;
@@ -60,15 +59,13 @@ public final class BackupExtension implements StoreExtension {
 
   private record Started(RunningStore running, LogBackupWorker logWorker) {}
 
-  /// @param limits supplies the current settings of log backup
-  public BackupExtension(
-      StoreContext context, RequestPaths paths, Supplier<LogBackupLimits> limits) {
+  public BackupExtension(StoreContext context, RequestPaths paths) {
     if (!(paths.kv() instanceof BreakRecordingKv recording)) {
       throw new IllegalArgumentException(
           "backup must be the first extension that wraps the store's ReplicatedKv");
     }
     this.context = context;
-    this.limits = limits;
+
     this.policy = new PlaintextPolicy(context.settings());
     this.guard = new RangeDeletionGuard(recording);
     this.latches = new RestoreLatches(guard);
@@ -83,6 +80,10 @@ public final class BackupExtension implements StoreExtension {
             context.rawRules(),
             this::syncSafePoints,
             context.onRequestFailure());
+  }
+
+  private LogBackupLimits limits() {
+    return context.settings().get(LogBackupSettings.class).limits(context.memory());
   }
 
   private BackupService openFullBackup() {
@@ -162,7 +163,7 @@ public final class BackupExtension implements StoreExtension {
                 new PdLogTaskGateway(running.pd(), logBackup.token(), claims),
                 storage -> policy.open(storage, context.env(), OutageWait.NONE),
                 context.env(),
-                limits,
+                this::limits,
                 context.onFatal()));
     context.teardown().push("log backup", worker::close);
     started = new Started(running, worker);
@@ -220,7 +221,7 @@ public final class BackupExtension implements StoreExtension {
   @Override
   public void aroundLeaderTransfer(Runnable transfer) {
     var worker = Invariant.present(started, "log backup worker").logWorker;
-    var deadline = Deadline.in(limits.get().forceFlushTimeout(), context.env().clock());
+    var deadline = Deadline.in(limits().forceFlushTimeout(), context.env().clock());
     boolean flushed = flush(worker, deadline);
     transfer.run();
     if (flushed) {

@@ -2,6 +2,7 @@ package dev.cairn.server.feature.clients;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.cairn.base.config.Settings;
 import dev.cairn.base.env.Periodic;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.net.access.BlockFile;
@@ -13,13 +14,13 @@ import dev.cairn.server.extension.StoreExtension;
 import dev.cairn.server.grpc.CallerNames;
 import dev.cairn.server.handler.ClientObserver;
 import dev.cairn.server.handler.Rpc;
+import dev.cairn.server.security.SecuritySettings;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import kvproto.cairnpb.ClientReport;
 import kvproto.cairnpb.DeadlockRecord;
 import kvproto.cairnpb.HeldLock;
@@ -33,7 +34,7 @@ public final class ClientsExtension implements StoreExtension, ClientObserver {
   private static final double MILLIS_PER_SECOND = 1e3;
 
   private final StoreContext context;
-  private final BooleanSupplier redactsKeys;
+  private final Settings settings;
   private final ClientLoads loads;
   private final HeldLocks locks;
   private final AbortedTransactions aborted = new AbortedTransactions();
@@ -42,9 +43,9 @@ public final class ClientsExtension implements StoreExtension, ClientObserver {
   private final StoreClientsService service;
   private volatile ClientReport report = ClientReport.getDefaultInstance();
 
-  public ClientsExtension(StoreContext context, BooleanSupplier redactsKeys) {
+  public ClientsExtension(StoreContext context) {
     this.context = context;
-    this.redactsKeys = redactsKeys;
+    this.settings = context.settings();
     this.loads = new ClientLoads(context.env().clock());
     this.locks = new HeldLocks(context.env().clock());
     this.interceptor =
@@ -127,7 +128,7 @@ public final class ClientsExtension implements StoreExtension, ClientObserver {
   @Override
   public void addToHeartbeat(StoreStats.Builder stats) {
     var sent = report.toBuilder();
-    if (redactsKeys.getAsBoolean()) {
+    if (settings.get(SecuritySettings.class).redactInfoLog()) {
       sent.getLocksBuilderList().forEach(HeldLock.Builder::clearKey);
       sent.getDeadlocksBuilderList().forEach(DeadlockRecord.Builder::clearKey);
     }

@@ -108,7 +108,7 @@ final class FencedRpcsTest {
         var channels = new ChannelPool(loops, env.loops(), ChannelPool.Config.DEFAULT)) {
       var config =
           StoreServerConfig.DEFAULT
-              .withServer(StoreServerConfig.Server.DEFAULT.at(anyPort, anyPort))
+              .withAddresses(anyPort, anyPort)
               .withPdEndpoints(List.of(pd.address()))
               .withDataDir(directory);
       try (var store = StoreServer.start(env, loops, StoreServer.plan(config), config)) {

@@ -1,17 +1,20 @@
-package dev.cairn.store.peer;
+package dev.cairn.store.region;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.store.region.RegionSize;
-import java.time.Duration;
+import dev.cairn.base.config.ConfigRecords;
+import dev.cairn.store.config.CoprocessorSettings;
 import org.junit.jupiter.api.Test;
 
-final class SplitLimitsTest {
-  private final SplitLimits limits =
-      new SplitLimits(Duration.ofSeconds(1), Duration.ofMinutes(1), 100, 150, 1_000, 1_500, 10);
+final class RegionPartsTest {
+  private final CoprocessorSettings limits =
+      ConfigRecords.with(
+          CoprocessorSettings.DEFAULT,
+          "region-split-size=100,region-max-size=150,"
+              + "region-split-keys=1000,region-max-keys=1500,batch-split-limit=10");
 
   private int parts(long bytes, long keys) {
-    return limits.parts(new RegionSize(bytes, keys, keys));
+    return new RegionSize(bytes, keys, keys).parts(limits);
   }
 
   @Test

@@ -1,10 +1,10 @@
-package dev.cairn.server.config;
+package dev.cairn.server.feature.backup;
 
 import static dev.cairn.base.config.Online.Effect.AT_ONCE;
 
 import dev.cairn.backup.log.LogBackupLimits;
 import dev.cairn.base.config.ByteSize;
-import dev.cairn.base.config.ConfigRecords;
+import dev.cairn.base.config.ConfigChecks;
 import dev.cairn.base.config.Default;
 import dev.cairn.base.config.Online;
 import dev.cairn.server.memory.MemoryPlan;
@@ -25,14 +25,12 @@ public record LogBackupSettings(
     @Default("true") @Online(AT_ONCE) boolean forceFlushWaits) {
   private static final int HEAP_SHARES = 6;
 
-  public static final LogBackupSettings DEFAULT = ConfigRecords.defaults(LogBackupSettings.class);
-
   public LogBackupSettings {
     ConfigChecks.requireDuration("force-flush-timeout", forceFlushTimeout, Duration.ofMillis(100));
   }
 
   /// These settings for a store with the given memory.
-  public LogBackupLimits limits(MemoryPlan memory) {
+  LogBackupLimits limits(MemoryPlan memory) {
     long quota = memoryQuota.bytes() == 0 ? memory.heap() / HEAP_SHARES : memoryQuota.bytes();
     return new LogBackupLimits(quota, forceFlushTimeout, forceFlushWaits);
   }

@@ -1,12 +1,12 @@
-package dev.cairn.server.config;
+package dev.cairn.store.config;
 
 import static dev.cairn.base.config.Online.Effect.AT_ONCE;
 
 import dev.cairn.base.config.ByteSize;
+import dev.cairn.base.config.ConfigChecks;
 import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.config.Default;
 import dev.cairn.base.config.Online;
-import dev.cairn.store.health.DiskThresholds;
 import java.time.Duration;
 
 /// The `[disk]` section: detection and handling of slow and hung disks and of corrupt files.
@@ -44,9 +44,5 @@ public record DiskSettings(
       throw new IllegalArgumentException(
           "read-threads must be between 1 and " + READ_THREADS_MAX + ", not " + readThreads);
     }
-  }
-
-  DiskThresholds thresholds() {
-    return new DiskThresholds(slowThreshold, hangThreshold, evictLeaders);
   }
 }

@@ -1,14 +1,14 @@
-package dev.cairn.server.config;
+package dev.cairn.engine.rocks;
 
 import static dev.cairn.base.config.Online.Effect.AT_ONCE;
 
 import dev.cairn.base.config.ByteSize;
+import dev.cairn.base.config.ConfigChecks;
 import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.config.Default;
 import dev.cairn.base.config.Online;
-import dev.cairn.engine.rocks.Compression;
-import dev.cairn.engine.rocks.FamilyTuning;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /// The section of one column family, such as `[rocksdb.writecf]`.
 ///
@@ -53,16 +53,10 @@ public record FamilySettings(
         "level0-file-num-compaction-trigger", level0FileNumCompactionTrigger);
   }
 
-  FamilyTuning tuning() {
-    return new FamilyTuning(
-        compressionPerLevel.stream().map(Compression::named).toList(),
-        bottommostLevelCompression.equals(DISABLE)
-            ? null
-            : Compression.named(bottommostLevelCompression),
-        bloomFilterBitsPerKey,
-        writeBufferSize.bytes(),
-        targetFileSizeBase.bytes(),
-        maxBytesForLevelBase.bytes(),
-        level0FileNumCompactionTrigger);
+  /// Null to follow `compression-per-level`.
+  public @Nullable Compression bottommost() {
+    return bottommostLevelCompression.equals(DISABLE)
+        ? null
+        : Compression.named(bottommostLevelCompression);
   }
 }

@@ -1,12 +1,12 @@
-package dev.cairn.server.config;
+package dev.cairn.store.config;
 
 import static dev.cairn.base.config.Online.Effect.AT_ONCE;
 
 import dev.cairn.base.config.ByteSize;
+import dev.cairn.base.config.ConfigChecks;
 import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.config.Default;
 import dev.cairn.base.config.Online;
-import dev.cairn.store.replication.SemiSyncConfig;
 import java.time.Duration;
 import java.util.Map;
 
@@ -69,20 +69,15 @@ public record ReplicationSettings(
     }
   }
 
-  long bandwidthTo(long store) {
+  /// Bytes per second to `store`; 0 for no limit.
+  public long bandwidthTo(long store) {
     String override =
         maxBandwidthByStore.isEmpty() ? null : maxBandwidthByStore.get(Long.toString(store));
     return (override == null ? maxBandwidth : ByteSize.parse(override)).bytes();
   }
 
-  SemiSyncConfig semiSync(Map<String, String> labels) {
-    String zone = labels.getOrDefault(labelKey, "");
-    if (mode == Mode.SEMI_SYNC && zone.isEmpty()) {
-      throw new IllegalArgumentException(
-          "replication.mode semi-sync needs a zone: start the store with --labels "
-              + labelKey
-              + "=NAME");
-    }
-    return new SemiSyncConfig(mode == Mode.SEMI_SYNC, zone, semiSyncTimeout);
+  /// This store's zone; empty if it has none.
+  public String zone(ServerSettings server) {
+    return server.labels().getOrDefault(labelKey, "");
   }
 }
