@@ -3,21 +3,18 @@ package dev.cairn.cli.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.config.ByteSize;
-import dev.cairn.base.config.ConfigExtension;
 import dev.cairn.base.config.ConfigText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.RecordComponent;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// Renders a configuration record as Markdown tables, with the descriptions from the `@param`
 /// comments in its source file. Fails if a key has none.
@@ -42,44 +39,28 @@ final class ConfigTable {
 
   /// One table for the top-level keys, and a heading and a table for each TOML section.
   String sections() {
-    return section(components(type), "");
+    return section(List.of(type.getRecordComponents()), "");
   }
 
   /// The rows of the top-level keys, each key preceded by `label`.
   String rows(String label) {
-    return rows(components(type), "", label);
+    return rows(List.of(type.getRecordComponents()), "", label);
   }
 
   private String section(List<RecordComponent> section, String prefix) {
     var out = new StringBuilder(HEADER).append(rows(section, prefix, ""));
-    var tables = new LinkedHashMap<String, List<RecordComponent>>();
     for (var component : section) {
       if (isSection(component.getType())) {
-        tables
-            .computeIfAbsent(prefix + kebab(component.getName()), _ -> new ArrayList<>())
-            .add(component);
+        var key = prefix + kebab(component.getName());
+        out.append("\n### `[").append(key).append("]`\n\n");
+        var description = description(component);
+        if (!description.isEmpty()) {
+          out.append(description).append("\n\n");
+        }
+        out.append(section(List.of(component.getType().getRecordComponents()), key + "."));
       }
     }
-    tables.forEach((key, parts) -> {
-      out.append("\n### `[").append(key).append("]`\n\n");
-      var description = description(parts.getFirst());
-      if (!description.isEmpty()) {
-        out.append(description).append("\n\n");
-      }
-      var merged = parts.stream().flatMap(part -> components(part.getType()).stream()).toList();
-      out.append(section(merged, key + "."));
-    });
     return out.toString();
-  }
-
-  /// The components of a record, with those of its extension in place of the extension.
-  private static List<RecordComponent> components(Class<?> type) {
-    return Stream.of(type.getRecordComponents())
-        .flatMap(each ->
-            ConfigExtension.class.isAssignableFrom(each.getType())
-                ? components(each.getType()).stream()
-                : Stream.of(each))
-        .toList();
   }
 
   private static String description(RecordComponent component) {

@@ -12,10 +12,10 @@ import org.tomlj.TomlTable;
 
 /// Binds settings to a configuration record.
 ///
-/// A component's type is one of: a nested record (a table or a [ConfigExtension]), `String`,
-/// `boolean`, `int`, `long`, `double`, [java.time.Duration], [ByteSize], [java.nio.file.Path], an
-/// enum (in kebab-case), `List<String>`, `Map<String, String>`. An [IllegalArgumentException] from
-/// a record's constructor is reported as an invalid setting.
+/// A component's type is one of: a nested record (a table), `String`, `boolean`, `int`, `long`,
+/// `double`, [java.time.Duration], [ByteSize], [java.nio.file.Path], an enum (in kebab-case),
+/// `List<String>`, `Map<String, String>`. An [IllegalArgumentException] from a record's constructor
+/// is reported as an invalid setting.
 ///
 /// All problems of a source are reported in one [CairnException] with code
 /// [ErrorCode#CONFIG_INVALID]: an unknown key with file, line and the closest known key; a wrong
@@ -45,9 +45,7 @@ public final class ConfigBinder {
       bound = new FlagBinding(flags, problems).bind(base, "");
     }
     if (!problems.isEmpty()) {
-      // A record and its extension both report the problems of a table that they share.
-      throw new CairnException(
-          ErrorCode.CONFIG_INVALID, String.join("; ", new LinkedHashSet<>(problems)));
+      throw new CairnException(ErrorCode.CONFIG_INVALID, String.join("; ", problems));
     }
     @SuppressWarnings("unchecked")
     var result = (T) bound;
@@ -96,17 +94,12 @@ public final class ConfigBinder {
       for (int i = 0; i < components.length; i++) {
         var key = KeyNames.kebab(components[i].getName());
         var current = ValueTypes.read(components[i], base);
-        if (current instanceof ConfigExtension) {
-          values[i] = bind((Record) current, table, path);
-        } else if (unboundKeys.remove(key)) {
+        if (unboundKeys.remove(key)) {
           values[i] = value(components[i], current, table.get(List.of(key)), append(path, key));
         } else {
           values[i] = current;
         }
       }
-      // Another record of this table binds these. A quoted name with a dot only looks like a key.
-      unboundKeys.removeIf(
-          key -> !key.contains(".") && knownKeys.contains(join(append(path, key))));
       for (var key : unboundKeys) {
         var unknownPath = append(path, key);
         problems.add(
@@ -173,7 +166,7 @@ public final class ConfigBinder {
         List<String> overridden) {
       var key = prefix + KeyNames.kebab(component.getName());
       if (current instanceof Record nested && KeyNames.isTable(component.getType())) {
-        var bound = bind(nested, nested instanceof ConfigExtension ? prefix : key + ".");
+        var bound = bind(nested, key + ".");
         if (!bound.equals(nested)) {
           overridden.add(key);
         }

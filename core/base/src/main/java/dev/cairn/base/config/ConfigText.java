@@ -1,7 +1,5 @@
 package dev.cairn.base.config;
 
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -156,36 +154,21 @@ public final class ConfigText {
     return out.append('"').toString();
   }
 
-  /// The values and nested tables of a record, merged with those of its [ConfigExtension].
-  private static final class Table {
-    private final Map<String, @Nullable Object> entries = new LinkedHashMap<>();
-
+  /// The values and nested tables of a record, by key.
+  private record Table(Map<String, @Nullable Object> entries) {
     static Table of(Record config) {
-      var table = new Table();
-      table.add(config);
-      return table;
-    }
-
-    /// The order of an immutable map differs from run to run.
-    private static @Nullable Object ordered(@Nullable Object value) {
-      return value instanceof Map<?, ?> map ? new TreeMap<Object, Object>(map) : value;
-    }
-
-    private void add(Record config) {
+      var entries = new LinkedHashMap<String, @Nullable Object>();
       for (var component : config.getClass().getRecordComponents()) {
-        var key = KeyNames.kebab(component.getName());
         var value = ValueTypes.read(component, config);
-        var nested = KeyNames.isTable(component.getType()) ? (Record) value : null;
-        if (nested instanceof ConfigExtension) {
-          add(nested);
-        } else if (!entries.containsKey(key)) {
-          entries.put(key, nested == null ? ordered(value) : of(nested));
-        } else if (nested != null && entries.get(key) instanceof Table shared) {
-          shared.add(nested);
-        } else {
-          throw new CairnException(ErrorCode.BUG, config.getClass() + " repeats the key " + key);
+        if (value instanceof Record nested && KeyNames.isTable(component.getType())) {
+          value = of(nested);
+        } else if (value instanceof Map<?, ?> map) {
+          // The order of an immutable map differs from run to run.
+          value = new TreeMap<Object, Object>(map);
         }
+        entries.put(KeyNames.kebab(component.getName()), value);
       }
+      return new Table(entries);
     }
   }
 }

@@ -41,10 +41,6 @@ public final class KeyNames {
     for (var component : type.getRecordComponents()) {
       var declared = component.getAnnotation(Online.class);
       var effect = declared == null ? ofTable : declared.value();
-      if (ConfigExtension.class.isAssignableFrom(component.getType())) {
-        collect(component.getType(), prefix, effect, keys);
-        continue;
-      }
       var key = prefix + kebab(component.getName());
       keys.put(key, effect);
       if (isTable(component.getType())) {

@@ -2,9 +2,9 @@
 ///
 /// Nested records are TOML tables, and component names in kebab-case are the keys. A component
 /// declares its default with [dev.cairn.base.config.Default], and the effect of an online change
-/// with [dev.cairn.base.config.Online]. A released record gets new keys through a
-/// [dev.cairn.base.config.ConfigExtension]. Start with [dev.cairn.base.config.ConfigBinder]. An
-/// unknown key fails startup. This package reads no files; the caller passes the text.
+/// with [dev.cairn.base.config.Online]. Components read their table from
+/// [dev.cairn.base.config.Settings]. Start with [dev.cairn.base.config.ConfigBinder]. An unknown
+/// key fails startup. This package reads no files; the caller passes the text.
 @NullMarked
 package dev.cairn.base.config;
 

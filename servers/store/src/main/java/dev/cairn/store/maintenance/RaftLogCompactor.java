@@ -131,8 +131,7 @@ public final class RaftLogCompactor {
   public void tick() {
     ticks++;
     var config = services.raftstore();
-    if (ticks % config.ticks(config.raftLogGcTickInterval()) == 0
-        && canCompact()) {
+    if (ticks % config.ticks(config.raftLogGcTickInterval()) == 0 && canCompact()) {
       compact(
           local.services().disk().localUsage() != DiskUsage.NORMAL
               && log.sizeBytes(group.id()) >= LOW_SPACE_BYTES_MIN);
