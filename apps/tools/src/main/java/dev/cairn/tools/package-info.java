@@ -1,5 +1,5 @@
 /// Operator tools that run against a cluster: benchmarks, fault drills and the consistency check.
-/// The `cli` module parses their arguments. Not a public API.
+/// The `cli` module parses their arguments.
 @NullMarked
 package dev.cairn.tools;
 

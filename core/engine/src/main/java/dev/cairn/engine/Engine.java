@@ -82,7 +82,7 @@ public interface Engine extends AutoCloseable, Reads {
   long approximateSize(ColumnFamily family, KeyRange range);
 
   /// Roughly how many times larger the range's pairs are than its [#approximateSize]; at least 1.
-  /// It reads a few pairs from each of `samples`. Not a public API.
+  /// It reads a few pairs from each of `samples`.
   default double compressionRatio(ColumnFamily family, KeyRange range, List<byte[]> samples) {
     return 1;
   }

@@ -90,7 +90,6 @@ public abstract class ForwardingEngine implements Engine {
     return delegate.approximateSize(family, range);
   }
 
-  /// Not a public API.
   @Override
   public double compressionRatio(ColumnFamily family, KeyRange range, List<byte[]> samples) {
     return delegate.compressionRatio(family, range, samples);

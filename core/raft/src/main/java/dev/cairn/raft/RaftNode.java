@@ -519,40 +519,4 @@ public final class RaftNode {
         progress.isActive(),
         progress.isLearner());
   }
-
-  /// @deprecated Use [#forceLeader].
-  @Deprecated
-  public boolean decideWithout(PeerSet lost) {
-    return forceLeader(lost);
-  }
-
-  /// @deprecated Use [#canHibernate].
-  @Deprecated
-  public boolean isSettled() {
-    return canHibernate();
-  }
-
-  /// @deprecated Use [#onLeaderTimeout].
-  @Deprecated
-  public void leaderSilent() {
-    onLeaderTimeout();
-  }
-
-  /// @deprecated Use [#broadcastCommit].
-  @Deprecated
-  public void spreadCommit() {
-    broadcastCommit();
-  }
-
-  /// @deprecated Use [#appendCommitted].
-  @Deprecated
-  public boolean learnCommitted(long prevIndex, long prevTerm, List<Entry> entries) {
-    return appendCommitted(prevIndex, prevTerm, entries);
-  }
-
-  /// @deprecated Use [#isConfChangeCommitKnown].
-  @Deprecated
-  public boolean isChangeKnown() {
-    return isConfChangeCommitKnown();
-  }
 }

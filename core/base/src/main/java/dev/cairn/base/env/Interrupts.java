@@ -4,7 +4,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import java.time.Duration;
 
-/// Not a public API. Fails the work of a thread that is interrupted while it waits.
+/// Fails the work of a thread that is interrupted while it waits.
 public final class Interrupts {
   private Interrupts() {}
 

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Not a public API. Files on the heap, for data that must not outlive the process. A directory
-/// exists while it has files, and locks exclude nobody. Thread-safe.
+/// Files on the heap, for data that must not outlive the process. A directory exists while it has
+/// files, and locks exclude nobody. Thread-safe.
 public final class MemoryDisk implements Disk {
   /// Large enough that no store takes the disk for full.
   private static final long CAPACITY_BYTES = 1L << 40;

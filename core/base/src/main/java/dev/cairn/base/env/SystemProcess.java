@@ -40,7 +40,7 @@ public final class SystemProcess {
   }
 
   /// The number of open file descriptors, if it can be had without listing them, as from Linux 6.2
-  /// on. Not a public API.
+  /// on.
   public static OptionalLong openDescriptors() {
     try {
       long count = Files.size(Path.of("/proc/self/fd"));

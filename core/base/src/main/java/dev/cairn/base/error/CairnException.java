@@ -19,7 +19,7 @@ public class CairnException extends RuntimeException {
     this(code, message, cause, /* hasStackTrace= */ true);
   }
 
-  /// Not a public API. The same, optionally without the cost of a stack trace.
+  /// The same, optionally without the cost of a stack trace.
   protected CairnException(
       ErrorCode code, String message, @Nullable Throwable cause, boolean hasStackTrace) {
     super(code.withHint(message), cause, /* enableSuppression= */ true, hasStackTrace);

@@ -11,21 +11,9 @@ public record MemoryOptions(boolean hasWal, long flushAfterBytes) {
   /// Every write is durable immediately.
   public static final MemoryOptions WITH_WAL = new MemoryOptions(true, 0);
 
-  /// @deprecated Use [#WITHOUT_WAL].
-  @Deprecated public static final MemoryOptions UNWALLED = WITHOUT_WAL;
-
-  /// @deprecated Use [#WITH_WAL].
-  @Deprecated public static final MemoryOptions WALLED = WITH_WAL;
-
   public MemoryOptions {
     if (flushAfterBytes < 0) {
       throw new IllegalArgumentException("flushAfterBytes is negative: " + flushAfterBytes);
     }
-  }
-
-  /// @deprecated Use [#hasWal()].
-  @Deprecated
-  public boolean walled() {
-    return hasWal;
   }
 }

@@ -82,10 +82,4 @@ public record RegionContext(
     return new RegionContext(
         region, store, peer, epoch, term, from, diskAtMost, readTerm, timestamp, stages);
   }
-
-  /// @deprecated Use [#fencedBy].
-  @Deprecated
-  public RegionContext restingOn(RegionView view) {
-    return fencedBy(view);
-  }
 }

@@ -317,7 +317,6 @@ public final class RocksEngine implements Engine {
     }
   }
 
-  /// Not a public API.
   public TableFiles tableFiles(ColumnFamily family) {
     return new TableFiles(this, directory, family, flushListener);
   }
@@ -357,7 +356,6 @@ public final class RocksEngine implements Engine {
     return inline == 0 && inBlobs > 0 && isEmpty(family, range) ? 0 : inline + inBlobs;
   }
 
-  /// Not a public API.
   @Override
   public double compressionRatio(ColumnFamily family, KeyRange range, List<byte[]> samples) {
     // The blob bytes of a short range are not known well enough for samples.

@@ -78,16 +78,4 @@ public record RocksOptions(
     long wanted = settings.of(family).writeBufferSize().bytes();
     return Math.clamp(wanted == 0 ? memtableBytes / 2 : wanted, MEBIBYTE, memtableBytes);
   }
-
-  /// @deprecated Use [#withoutWal].
-  @Deprecated
-  public static RocksOptions unwalled() {
-    return withoutWal();
-  }
-
-  /// @deprecated Use [#hasWal()].
-  @Deprecated
-  public boolean walled() {
-    return hasWal;
-  }
 }

@@ -192,10 +192,4 @@ public final class Readiness implements AutoCloseable {
     loop.execute(() -> idleWorkers.forEach(Loop::close));
     loop.close();
   }
-
-  /// @deprecated Use [#checkNow].
-  @Deprecated
-  public void lookNow() {
-    checkNow();
-  }
 }

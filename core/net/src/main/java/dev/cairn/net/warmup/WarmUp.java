@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Not a public API. Runs requests against scratch services beside a server that has just started,
-/// so that the JVM loads and compiles their code before `/ready` passes.
+/// Runs requests against scratch services beside a server that has just started, so that the JVM
+/// loads and compiles their code before `/ready` passes.
 ///
 /// The server serves meanwhile. A warm-up that fails or hangs is logged and counts as finished.
 /// Thread-safe.

@@ -1,5 +1,5 @@
-/// Not a public API. The part of a server's warm-up that stores and PD share: its time limit, its
-/// threads and its readiness check. See docs/internals/readiness.md.
+/// The part of a server's warm-up that stores and PD share: its time limit, its threads and its
+/// readiness check. See docs/internals/readiness.md.
 @NullMarked
 package dev.cairn.net.warmup;
 

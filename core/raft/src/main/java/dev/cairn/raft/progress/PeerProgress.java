@@ -147,14 +147,6 @@ public final class PeerProgress {
     return emptyAppendDue;
   }
 
-  /// Whether an empty append can carry the commit index to the peer.
-  ///
-  /// @deprecated Raft does not use this.
-  @Deprecated
-  public boolean mayTellCommit() {
-    return progress instanceof Replicating;
-  }
-
   /// Records an append sent up to index `last`; it was empty if `last` is before `next`.
   public void sent(long last, long commit, long round) {
     sent(last, commit, round, 0);

@@ -1,6 +1,5 @@
 package dev.cairn.rpc.channel;
 
-import dev.cairn.base.env.Dice;
 import dev.cairn.base.env.RandomSource;
 import java.time.Duration;
 
@@ -28,12 +27,6 @@ public final class Backoff {
     this.random = random;
     this.growthDivisor = growthDivisor;
     this.nextNanos = firstNanos;
-  }
-
-  /// @deprecated Pass a [RandomSource].
-  @Deprecated
-  public Backoff(Duration first, Duration max, Dice random) {
-    this(first, max, (RandomSource) random);
   }
 
   /// A backoff whose delay grows by a quarter instead of doubling. It makes more attempts, and

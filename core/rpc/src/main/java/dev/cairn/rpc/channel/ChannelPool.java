@@ -118,8 +118,8 @@ public final class ChannelPool implements AutoCloseable {
     return pool;
   }
 
-  /// Not a public API. A pool for ports of this process. It connects to the loopback interface, and
-  /// uses the host of an address only to verify the certificate.
+  /// A pool for ports of this process. It connects to the loopback interface, and uses the host of
+  /// an address only to verify the certificate.
   public static ChannelPool toLoopback(EventLoops eventLoops, Loops loops, Tls tls) {
     var pool = new ChannelPool(eventLoops, loops, Config.DEFAULT.with(tls));
     pool.isLoopbackOnly = true;

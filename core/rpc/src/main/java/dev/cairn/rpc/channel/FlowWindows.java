@@ -9,8 +9,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 
-/// Not a public API. The memory that HTTP/2 connections share for receive windows above the initial
-/// size. gRPC's own tuning has no such bound, and stops at 8 MiB. Thread-safe.
+/// The memory that HTTP/2 connections share for receive windows above the initial size. gRPC's own
+/// tuning has no such bound, and stops at 8 MiB. Thread-safe.
 public final class FlowWindows {
   /// The window that a server or channel must be built with.
   public static final int INITIAL_BYTES = 1 << 20;

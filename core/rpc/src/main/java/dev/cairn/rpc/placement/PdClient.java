@@ -23,7 +23,6 @@ import kvproto.keyspacepb.KeyspaceMeta;
 import kvproto.keyspacepb.KeyspaceState;
 import kvproto.keyspacepb.LoadKeyspaceRequest;
 import kvproto.keyspacepb.LoadKeyspaceResponse;
-import kvproto.metapb.Cluster;
 import kvproto.metapb.Store;
 import kvproto.pdpb.AllocIDRequest;
 import kvproto.pdpb.AllocIDResponse;
@@ -37,8 +36,6 @@ import kvproto.pdpb.GetAllKeyspacesGCStatesRequest;
 import kvproto.pdpb.GetAllKeyspacesGCStatesResponse;
 import kvproto.pdpb.GetAllStoresRequest;
 import kvproto.pdpb.GetAllStoresResponse;
-import kvproto.pdpb.GetClusterConfigRequest;
-import kvproto.pdpb.GetClusterConfigResponse;
 import kvproto.pdpb.GetGCSafePointRequest;
 import kvproto.pdpb.GetGCSafePointResponse;
 import kvproto.pdpb.GetGCStateRequest;
@@ -318,14 +315,6 @@ public final class PdClient implements AutoCloseable {
     return region(PDGrpc.getGetRegionMethod(), key);
   }
 
-  /// The Region before the one that holds `key`.
-  ///
-  /// @deprecated Kept for programs written against earlier releases.
-  @Deprecated
-  public CompletableFuture<Optional<Region>> previousRegion(ByteString key) {
-    return region(PDGrpc.getGetPrevRegionMethod(), key);
-  }
-
   private CompletableFuture<Optional<Region>> region(
       MethodDescriptor<GetRegionRequest, GetRegionResponse> method, ByteString key) {
     return caller
@@ -526,20 +515,6 @@ public final class PdClient implements AutoCloseable {
                     .setMinResolvedTs(timestamp)
                     .build(),
             ReportMinResolvedTsResponse::getHeader));
-  }
-
-  /// The cluster configuration.
-  ///
-  /// @deprecated Kept for programs written against earlier releases.
-  @Deprecated
-  public CompletableFuture<Cluster> clusterConfig() {
-    return caller
-        .call(
-            new PdCall<>(
-                PDGrpc.getGetClusterConfigMethod(),
-                header -> GetClusterConfigRequest.newBuilder().setHeader(header).build(),
-                GetClusterConfigResponse::getHeader))
-        .thenApply(GetClusterConfigResponse::getCluster);
   }
 
   /// Gets a timestamp from the TSO, greater than all earlier ones: Unix milliseconds in the upper

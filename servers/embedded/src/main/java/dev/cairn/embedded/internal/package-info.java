@@ -1,4 +1,4 @@
-/// What the embedded cluster shares with the `cairn` command. Not a public API.
+/// What the embedded cluster shares with the `cairn` command.
 @NullMarked
 package dev.cairn.embedded.internal;
 

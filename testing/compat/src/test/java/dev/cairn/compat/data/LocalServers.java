@@ -67,7 +67,7 @@ public final class LocalServers {
     var system = SystemEnv.create();
     var clock = new OffsetClock(system.clock());
     clock.shiftWallClock(Duration.ofMillis(start.toEpochMilli() - clock.wallMillis()));
-    return new Env(clock, system.dice(), system.disk(), system.loops());
+    return new Env(clock, system.random(), system.disk(), system.loops());
   }
 
   /// The output of `cairn ctl`; see [#cairn(String)].
