@@ -135,7 +135,9 @@ public final class AccessControl implements AutoCloseable {
     try {
       var loaded = readRoles(rolesPath, tls, disk);
       if (!loaded.equals(roles)) {
+        var previous = roles;
         roles = loaded;
+        closeDemotedClients(previous, loaded);
         log.atInfo().addKeyValue("file", rolesPath).log("reloaded the roles");
       }
       reloadFailure = "";
@@ -148,6 +150,19 @@ public final class AccessControl implements AutoCloseable {
       }
       reloadFailure = reason;
     }
+  }
+
+  /// A stream is authorized only when it opens, unless it carries requests for data.
+  private void closeDemotedClients(Map<String, Role> before, Map<String, Role> after) {
+    tls.connections()
+        .closeClients(
+            certificate -> {
+              var name = CertificateNames.commonName(certificate);
+              return !after
+                  .getOrDefault(name, Role.NONE)
+                  .permitsRoutesOf(before.getOrDefault(name, Role.NONE));
+            },
+            "its role was reduced; the peer can reconnect");
   }
 
   /// Identifies the other side of a connection. A name outside `cert-allowed-cn` counts as none.

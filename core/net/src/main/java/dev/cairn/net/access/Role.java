@@ -1,5 +1,7 @@
 package dev.cairn.net.access;
 
+import java.util.EnumSet;
+
 /// What a certificate name may do.
 ///
 /// @param readable includes `writable`
@@ -35,6 +37,12 @@ public record Role(Kind kind, KeyspaceSet readable, KeyspaceSet writable) {
     return kind == Kind.NONE || kind == Kind.CLIENT
         ? this
         : new Role(Kind.CLIENT, readable, writable);
+  }
+
+  /// Whether this role permits all that `other` does, apart from the rights to data.
+  boolean permitsRoutesOf(Role other) {
+    return EnumSet.complementOf(EnumSet.of(Permission.READ, Permission.WRITE)).stream()
+        .allMatch(permission -> permits(permission) || !other.permits(permission));
   }
 
   /// Whether the role may use a route. For READ and WRITE the request's keys remain to be checked.

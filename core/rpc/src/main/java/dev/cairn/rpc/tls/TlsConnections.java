@@ -4,10 +4,12 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
+import java.security.cert.X509Certificate;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /// The open TLS connections of a process, in both directions. [WatchedConnection] says what happens
 /// to them when certificates change. Thread-safe.
@@ -52,6 +54,11 @@ public final class TlsConnections {
   public CompletableFuture<Void> checkAll() {
     return CompletableFuture.allOf(
         open.stream().map(WatchedConnection::checkSoon).toArray(CompletableFuture<?>[]::new));
+  }
+
+  /// Starts to close the incoming connections of the clients whose certificates match.
+  public void closeClients(Predicate<X509Certificate> client, String reason) {
+    open.forEach(connection -> connection.closeSoonIf(client, reason));
   }
 
   /// Waits for the [SslHandler], which Armeria adds only at the client's first message. It then

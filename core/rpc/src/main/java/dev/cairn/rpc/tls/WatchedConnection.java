@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import org.slf4j.Logger;
@@ -33,7 +34,7 @@ import org.slf4j.LoggerFactory;
 /// | this process has a new certificate | drained, so that the old one can be revoked |
 ///
 /// A drained HTTP/2 connection takes no new calls, and closes when it has none left. Confined to
-/// the channel's event loop, except for [#checkSoon].
+/// the channel's event loop, except for [#checkSoon] and [#closeSoonIf].
 final class WatchedConnection {
   private static final Logger log = LoggerFactory.getLogger(WatchedConnection.class);
 
@@ -90,12 +91,28 @@ final class WatchedConnection {
   }
 
   CompletableFuture<Void> checkSoon() {
+    return runSoon(this::check);
+  }
+
+  private CompletableFuture<Void> runSoon(Runnable task) {
     try {
-      return CompletableFuture.runAsync(this::check, channel.eventLoop());
+      return CompletableFuture.runAsync(task, channel.eventLoop());
     } catch (RejectedExecutionException stopped) {
       // An event loop that has stopped reads nothing.
       return CompletableFuture.completedFuture(null);
     }
+  }
+
+  /// Closes an incoming connection if the client's certificate matches.
+  void closeSoonIf(Predicate<X509Certificate> client, String reason) {
+    var unused =
+        runSoon(() -> {
+          if (channel.isOpen()
+              && !isOutgoing()
+              && peerChains().anyMatch(chain -> client.test(chain.get(0)))) {
+            close(reason);
+          }
+        });
   }
 
   private void check() {
@@ -109,7 +126,7 @@ final class WatchedConnection {
           REMOVED_CA_GRACE,
           () -> {
             if (hasLostTrust()) {
-              close("its CA is no longer trusted");
+              close("its CA is no longer trusted, so the peer needs a new certificate");
             }
           });
     } else if (!atStart.chain().equals(tls.credentials().chain())) {
@@ -119,7 +136,7 @@ final class WatchedConnection {
 
   private void closeIfRevoked() {
     if (channel.isOpen() && peerChains().anyMatch(chain -> tls.isRevoked(chain.get(0)))) {
-      close("its key is revoked");
+      close("its key is revoked, so the peer needs a new certificate");
     }
   }
 
@@ -211,7 +228,7 @@ final class WatchedConnection {
                 .addKeyValue("peer", channel.remoteAddress())
                 .addKeyValue("subject", peer.getSubjectX500Principal())
                 .addKeyValue("reason", reason)
-                .log("closing a TLS connection; the peer needs a new certificate"));
+                .log("closing a TLS connection"));
     channel.pipeline().addAfter(channel.pipeline().context(ssl).name(), null, new Discarder());
     channel.unsafe().close(channel.unsafe().voidPromise());
   }

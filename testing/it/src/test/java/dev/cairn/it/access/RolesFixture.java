@@ -45,6 +45,7 @@ public final class RolesFixture implements AutoCloseable {
       member = "member"
       admin = "admin"
       viewer = "viewer"
+      demoted = "viewer"
       reader = "read-only"
       monitor = {}
       one = { read-write = [0, 1] }
@@ -63,7 +64,7 @@ public final class RolesFixture implements AutoCloseable {
         RealCluster.withStores(1)
             .pds(2)
             .apiV2()
-            .tls("admin", "viewer", "reader", "monitor", "one", "two", "stranger")
+            .tls("admin", "viewer", "demoted", "reader", "monitor", "one", "two", "stranger")
             .roles(ROLES)
             .audited()
             .storeSettings("raftstore.read-timeout=1m", "raft-engine.target-file-size=1MiB")

@@ -16,6 +16,7 @@ import dev.cairn.it.cluster.RealCluster;
 import io.grpc.Channel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -25,6 +26,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import kvproto.etcdserverpb.KVGrpc;
 import kvproto.etcdserverpb.RangeRequest;
+import kvproto.etcdserverpb.WatchCreateRequest;
+import kvproto.etcdserverpb.WatchGrpc;
+import kvproto.etcdserverpb.WatchRequest;
 import kvproto.kvrpcpb.CheckTxnStatusRequest;
 import kvproto.kvrpcpb.CleanupRequest;
 import kvproto.kvrpcpb.CommitRequest;
@@ -641,6 +645,26 @@ final class RolesIT extends RefusalCases {
               .allMatch(result -> result.contains(DENIED));
           assertThat(Files.readAllLines(pd.auditLog())).anyMatch(line -> line.matches(audited));
         });
+  }
+
+  @Test
+  void aWatchEndsWhenItsCallerLosesTheRoleForIt() throws Exception {
+    var watch =
+        WatchGrpc.newBlockingV2Stub(cluster.pdChannel("demoted", true))
+            .withDeadlineAfter(RolesFixture.TIMEOUT)
+            .watch();
+    var keys = WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("/cairn/jobs/1"));
+    watch.write(WatchRequest.newBuilder().setCreateRequest(keys).build());
+    assertThat(watch.read().getCreated()).isTrue();
+
+    var roles = Path.of(cluster.file("roles.toml"));
+    var demoted = Files.readString(roles).replace("demoted = \"viewer\"", "demoted = {}");
+    var next = Files.writeString(roles.resolveSibling("roles.next"), demoted);
+    Files.move(next, roles, StandardCopyOption.ATOMIC_MOVE);
+
+    assertThatThrownBy(watch::read).hasMessageStartingWith("UNAVAILABLE");
+    assertThat(etcdReads("demoted", true, "/cairn/jobs/1 "))
+        .allMatch(result -> result.contains(DENIED));
   }
 
   /// The outcomes of reading a range with both protocols. A space separates its key and its end.
