@@ -43,9 +43,4 @@ public record Ready(
     List<Long> snapshotsWanted,
     long roundStarted,
     long roundConfirmed,
-    List<Transition> transitions) {
-  /// Whether there is anything to persist.
-  public boolean persists() {
-    return hardState != null || !entries.isEmpty() || snapshot != null;
-  }
-}
+    List<Transition> transitions) {}

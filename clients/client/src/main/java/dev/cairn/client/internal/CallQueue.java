@@ -33,7 +33,7 @@ final class CallQueue {
   private final boolean runsCommits;
   private final AtomicLong lastId = new AtomicLong();
 
-  /// Whoever removes a call from here runs it or fails it.
+  /// The thread that dequeues a call owns it, and must run it or fail it.
   private final ConcurrentNavigableMap<Long, Call<?>> waiting = new ConcurrentSkipListMap<>();
 
   private final ConcurrentNavigableMap<Long, Call<?>> running = new ConcurrentSkipListMap<>();

@@ -147,12 +147,8 @@ public final class PeerProgress {
     return emptyAppendDue;
   }
 
-  /// Records an append sent up to index `last`; it was empty if `last` is before `next`.
-  public void sent(long last, long commit, long round) {
-    sent(last, commit, round, 0);
-  }
-
-  /// The same, counting the size of its entries against the in-flight limit.
+  /// Records an append sent up to index `last`; it was empty if `last` is before `next`. `bytes` is
+  /// the size of its entries, which counts against the in-flight limit.
   public void sent(long last, long commit, long round, long bytes) {
     sentRound = round;
     sentCommit = Math.max(sentCommit, Math.min(commit, last));

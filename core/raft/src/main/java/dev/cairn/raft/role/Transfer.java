@@ -18,12 +18,8 @@ public final class Transfer {
     return target != 0;
   }
 
-  /// Starts a transfer, replacing any other.
-  public void begin(long peer) {
-    begin(peer, 0);
-  }
-
-  /// The same, for a target that must first reply to the heartbeat round `askRound`.
+  /// Starts a transfer, replacing any other. The target must first reply to the heartbeat round
+  /// `askRound`.
   public void begin(long peer, long askRound) {
     target = peer;
     elapsed = 0;
