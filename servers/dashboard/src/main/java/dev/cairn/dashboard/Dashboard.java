@@ -16,10 +16,10 @@ import dev.cairn.pd.extension.LeaderCore;
 import dev.cairn.pd.extension.MemberContext;
 import dev.cairn.pd.extension.PdExtension;
 import dev.cairn.pd.extension.TermBuilder;
-import dev.cairn.pd.service.backupschedule.BackupSchedules;
+import dev.cairn.pd.feature.backup.BackupSchedules;
+import dev.cairn.pd.feature.backup.LogBackupTasks;
+import dev.cairn.pd.feature.fence.FenceStore;
 import dev.cairn.pd.service.etcd.BlockingEtcd;
-import dev.cairn.pd.service.fence.FenceStore;
-import dev.cairn.pd.service.logbackup.LogBackupTasks;
 import java.util.ArrayList;
 import java.util.Map;
 import java.util.NoSuchElementException;
@@ -91,8 +91,8 @@ public final class Dashboard implements PdExtension {
             core.driver(),
             member.config().healthCheck(),
             core.members()::isAlive,
-            new Keyspaces(core.driver(), core.gc().keyspaces()),
-            core.gc(),
+            new Keyspaces(core.driver(), core.keyspaces()),
+            core.safePoints(),
             term.get(LogBackupTasks.class),
             core.probes().peerLogReader(),
             new BlockingEtcd(core.etcd())::list,

@@ -3,9 +3,9 @@ package dev.cairn.dashboard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.net.pdapi.BackupScheduleResponse;
-import dev.cairn.pd.service.logbackup.LogBackupTasks;
 import dev.cairn.pd.service.safepoint.GcBarrier;
 import dev.cairn.pd.service.safepoint.GcScope;
+import dev.cairn.pd.service.safepoint.GcStateManager;
 import java.time.Duration;
 import java.util.List;
 import kvproto.cairnpb.LogRangeCheckpoint;
@@ -58,7 +58,7 @@ final class BackupViewTest {
     cluster.pass(Duration.ofMinutes(20));
     assertThat(cluster.verdict())
         .containsExactly("degraded", "Log backup task log is running and 20 min behind");
-    assertThat(backup().gc().getFirst().heldBy()).isEqualTo(LogBackupTasks.BARRIER);
+    assertThat(backup().gc().getFirst().heldBy()).isEqualTo(GcStateManager.LOG_BACKUP);
   }
 
   @Test

@@ -52,7 +52,7 @@ final class MemberAdmission implements AutoCloseable {
     this.engine = engine;
     this.identity = stored;
     this.membership = new Membership(new EngineView(engine), stored.self(), () -> 0);
-    this.forced = new ForcedCluster(env, engine, raftLog);
+    this.forced = new ForcedCluster(env, engine, raftLog, PdExtensions.RECOVERY);
     var peers = new PdPeers(config);
     this.forcing = config.forceNewCluster() && !forced.isApplied();
     boolean alone = forcing || membership.allMembers().size() == 1;

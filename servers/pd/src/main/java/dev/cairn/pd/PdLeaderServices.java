@@ -89,7 +89,8 @@ final class PdLeaderServices implements LeadershipListener {
       this.leaderTerm = leaderTerm;
       int maxReplicas = dependencies.config().replication().maxReplicas();
       this.recovery =
-          new ClusterRecovery(leaderTerm, dependencies.env().clock(), maxReplicas, this);
+          new ClusterRecovery(
+              leaderTerm, dependencies.env().clock(), maxReplicas, this, PdExtensions.RECOVERY);
     }
 
     @Override

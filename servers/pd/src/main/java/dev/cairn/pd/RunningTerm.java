@@ -8,13 +8,20 @@ import dev.cairn.base.env.Loop;
 import dev.cairn.base.error.Invariant;
 import dev.cairn.pd.api.admission.MethodLimitRegistry;
 import dev.cairn.pd.api.grpc.HeartbeatListener;
+import dev.cairn.pd.api.grpc.PdService;
 import dev.cairn.pd.api.http.JsonRouter;
 import dev.cairn.pd.extension.RepeatingTask;
 import dev.cairn.pd.extension.TermBuilder;
 import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCalls;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 
@@ -22,6 +29,7 @@ import java.util.function.Consumer;
 /// extensions. Not thread-safe.
 final class RunningTerm implements TermBuilder {
   private final List<BindableService> services = new ArrayList<>();
+  private final Map<String, ServerMethodDefinition<?, ?>> pdMethods = new HashMap<>();
   private final List<Consumer<JsonRouter>> routes = new ArrayList<>();
   private final List<Consumer<ServerBuilder>> pages = new ArrayList<>();
   private final List<HeartbeatListener> listeners = new ArrayList<>();
@@ -37,6 +45,25 @@ final class RunningTerm implements TermBuilder {
   @Override
   public void addService(BindableService service) {
     services.add(service);
+  }
+
+  @Override
+  public <Q, R> void addPdMethod(
+      MethodDescriptor<Q, R> method, ServerCalls.UnaryMethod<Q, R> handler) {
+    var added = ServerMethodDefinition.create(method, ServerCalls.asyncUnaryCall(handler));
+    Invariant.check(
+        pdMethods.put(method.getFullMethodName(), added) == null, "a method has one handler");
+  }
+
+  /// Serves `pdpb.PD`, with the methods that the extensions have added.
+  void addPdService(PdService service) {
+    var own = service.bindService();
+    var merged = ServerServiceDefinition.builder(own.getServiceDescriptor());
+    for (var method : own.getMethods()) {
+      merged.addMethod(
+          pdMethods.getOrDefault(method.getMethodDescriptor().getFullMethodName(), method));
+    }
+    addService(merged::build);
   }
 
   @Override

@@ -27,10 +27,8 @@ import dev.cairn.pd.metadata.recovery.RecoveryHold;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.service.etcd.EtcdQuota;
 import dev.cairn.pd.service.etcd.EtcdStore;
-import dev.cairn.pd.service.gc.ClientGcWorker;
-import dev.cairn.pd.service.gc.GcHorizon;
-import dev.cairn.pd.service.gc.GcWorker;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
+import dev.cairn.pd.service.safepoint.EtcdGcKeys;
 import dev.cairn.pd.service.safepoint.GcStateManager;
 import dev.cairn.pd.service.tso.ExternalTimestamp;
 import dev.cairn.pd.service.tso.TsoAllocator;
@@ -64,14 +62,14 @@ record TermLoader(
     term.onStop(timer::close);
     var ids = new IdAllocator(meta);
     var core = openCore(meta, oracle, ids, members);
-    var clientGc = openClientGc(core);
+
     dependencies.extensions().forEach(extension -> extension.startTerm(core, term));
 
     var formats = openFormats(meta, core.driver());
-    var heartbeats = addGrpcApi(core, ids, clientGc, formats);
+    var heartbeats = addGrpcApi(core, ids, formats);
     addHttpApi(core, formats, heartbeats);
     new LeaderTasks(dependencies, core, formats, heartbeats, timer).addTo(term);
-    var hold = new RecoveryHold(meta, core.driver(), core.gc());
+    var hold = new RecoveryHold(meta, core.driver(), core.safePoints());
     term.every(HOLD_REMINDER, hold::remind);
     term.start(timer);
     return hold;
@@ -79,7 +77,7 @@ record TermLoader(
 
   private TsoAllocator serveTimestamps(FencedMetaStore meta) {
     var window = dependencies.config().tsoSaveInterval();
-    GcHorizon.inheritTime(meta, window);
+    GcStateManager.inheritTime(meta, window);
     var oracle = new TsoAllocator(meta, dependencies.env().clock(), window, meta::hasLease);
     oracle.updateBoundIfNeeded();
     dependencies.port().serveTimestamps(oracle, dependencies.threads(), dependencies.onFatal());
@@ -95,19 +93,29 @@ record TermLoader(
     var driver = term.publish(PlacementDriver.class, openDriver(definitions, oracle.clock(), ids));
     var keyspaces = new KeyspaceManager(definitions, env.clock());
     var etcd = openEtcd(meta);
-    var gc =
+    var safePoints =
         new GcStateManager(
             meta, oracle.clock(), keyspaces, new StoredFormatLevels(meta), new EtcdGcKeys(etcd));
-    term.publish(GcStateManager.class, gc);
+    term.publish(GcStateManager.class, safePoints);
     term.publish(ShedQueries.class, dependencies.shed());
     var dispatcher =
         new RpcDispatcher(
             dependencies.membership().clusterId(),
-            () -> true,
+            driver::isBootstrapped,
             dependencies.threads(),
             dependencies.onFatal());
     return new LeaderCore(
-        env, meta, oracle, driver, gc, etcd, members, dispatcher, dependencies.probes(), onFailure);
+        env,
+        meta,
+        oracle,
+        driver,
+        keyspaces,
+        safePoints,
+        etcd,
+        members,
+        dispatcher,
+        dependencies.probes(),
+        onFailure);
   }
 
   private PlacementDriver openDriver(MetaStore meta, Clock clock, IdAllocator ids) {
@@ -132,24 +140,6 @@ record TermLoader(
     return etcd;
   }
 
-  private ClientGcWorker openClientGc(LeaderCore core) {
-    var driver = core.driver();
-    var parts =
-        new GcWorker.Dependencies(
-            core.env().clock(),
-            core.env().loops(),
-            core.gc(),
-            core.probes().lockResolverClient(driver),
-            () ->
-                driver.withCoordinator(scheduling -> scheduling.settings().schedule().gcLifeTime()),
-            core::nextTimestamp,
-            onFailure);
-    var worker = new ClientGcWorker(term.publish(GcWorker.Dependencies.class, parts));
-    term.every(Duration.ofSeconds(1), worker::tick);
-    term.onStop(worker::close);
-    return worker;
-  }
-
   private FormatCoordinator openFormats(MetaStore meta, PlacementDriver driver) {
     return new FormatCoordinator(
         meta,
@@ -158,8 +148,7 @@ record TermLoader(
         dependencies.directory());
   }
 
-  private HeartbeatStreams addGrpcApi(
-      LeaderCore core, IdAllocator ids, ClientGcWorker clientGc, FormatCoordinator formats) {
+  private HeartbeatStreams addGrpcApi(LeaderCore core, IdAllocator ids, FormatCoordinator formats) {
     var membership = dependencies.membership();
     var components =
         new PdService.Components(
@@ -169,21 +158,19 @@ record TermLoader(
             core.oracle(),
             new ExternalTimestamp(core.meta()),
             ids,
-            core.gc(),
-            clientGc,
+            core.keyspaces(),
             formats,
             term.listeners(),
             core.etcd(),
             PdServer.VERSION);
     var jobLoop = core.env().loops().open("pd-region-jobs", onFailure);
-    var service =
-        new PdService(components, dependencies.threads(), jobLoop, dependencies.onFatal());
+    var service = new PdService(components, core.dispatcher(), jobLoop);
     term.onStop(() -> {
       service.heartbeats().close();
       jobLoop.close();
       service.close();
     });
-    term.addService(service);
+    term.addPdService(service);
     term.addService(new KeyspaceService(core.dispatcher(), service, components, jobLoop));
     EtcdServices.of(core::etcd, membership, core.members(), dependencies.threads().commitPool())
         .all()
@@ -217,7 +204,7 @@ record TermLoader(
     var limits = new MethodLimitRegistry(core.meta(), clock, ClientPort.methods());
     term.publish(MethodLimitRegistry.class, limits);
     term.addPages(server ->
-        http.registerRoutes(server, limits, core.gc().keyspaces(), core.oracle(), term.routes()));
+        http.registerRoutes(server, limits, core.keyspaces(), core.oracle(), term.routes()));
     term.every(HOT_REGIONS_INTERVAL, http::recordHotRegions);
   }
 }

@@ -10,7 +10,7 @@ import dev.cairn.cli.terminal.DurationConverter;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.functions.FunctionException;
 import dev.cairn.functions.wasm.CompiledModule;
-import dev.cairn.pd.service.function.FunctionCatalog;
+import dev.cairn.pd.feature.function.FunctionCatalog;
 import dev.cairn.rpc.placement.FunctionCatalogClient;
 import java.nio.file.Path;
 import java.time.Duration;

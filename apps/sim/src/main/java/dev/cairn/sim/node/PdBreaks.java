@@ -6,10 +6,10 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.history.BreakGateway.Stage;
 import dev.cairn.base.history.HistoryBreak;
 import dev.cairn.base.tso.Timestamps;
+import dev.cairn.pd.feature.history.BreakStore;
 import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.raft.LeaderTerm;
-import dev.cairn.pd.service.history.BreakStore;
 import dev.cairn.pd.service.tso.TsoAllocator;
 import java.util.List;
 

@@ -9,6 +9,7 @@ import dev.cairn.pd.metadata.kv.FencedMetaStore;
 import dev.cairn.pd.metadata.membership.MembershipService;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.service.etcd.EtcdStore;
+import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import dev.cairn.pd.service.safepoint.GcStateManager;
 import dev.cairn.pd.service.tso.TsoAllocator;
 import java.util.function.Consumer;
@@ -25,7 +26,8 @@ public record LeaderCore(
     FencedMetaStore meta,
     TsoAllocator oracle,
     PlacementDriver driver,
-    GcStateManager gc,
+    KeyspaceManager keyspaces,
+    GcStateManager safePoints,
     EtcdStore etcd,
     MembershipService members,
     RpcDispatcher dispatcher,

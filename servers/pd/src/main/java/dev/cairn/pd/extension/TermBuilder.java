@@ -4,6 +4,8 @@ import com.linecorp.armeria.server.ServerBuilder;
 import dev.cairn.pd.api.grpc.HeartbeatListener;
 import dev.cairn.pd.api.http.JsonRouter;
 import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.ServerCalls;
 import java.time.Duration;
 import java.util.function.Consumer;
 
@@ -12,6 +14,9 @@ import java.util.function.Consumer;
 public interface TermBuilder {
   /// Serves a gRPC service. Followers forward its calls to the leader.
   void addService(BindableService service);
+
+  /// Serves a unary method of `pdpb.PD` that PD itself does not implement.
+  <Q, R> void addPdMethod(MethodDescriptor<Q, R> method, ServerCalls.UnaryMethod<Q, R> handler);
 
   /// Serves JSON routes under `/pd/api/v1`. Followers forward their requests to the leader.
   void addRoutes(Consumer<JsonRouter> routes);

@@ -1,5 +1,5 @@
-/// What PD provides besides placement: timestamps, an etcd store, keyspaces, resource groups,
-/// garbage collection and the state of log backup.
+/// PD's core services, which the features build on: timestamps, the etcd store, keyspaces, safe
+/// points and lock resolution.
 @NullMarked
 package dev.cairn.pd.service;
 

@@ -1,5 +1,6 @@
 package dev.cairn.testkit.architecture;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -9,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.lang.ArchRule;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -20,6 +22,30 @@ final class ExtensionBoundaryTest {
           // The list of the extensions, and the list of all tables of settings.
           "server.StoreExtensions",
           "server.config.StoreServerConfig");
+
+  private static final Exemptions USERS_OF_PD_FEATURES =
+      Exemptions.of(
+          "pd.PdExtensions",
+          // It shows the state of the features.
+          "dashboard",
+          // They run the logic of a feature outside a PD member.
+          "sim.node",
+          "cli.function.DeployFunctionCommand");
+
+  private static final Exemptions USERS_OF_ANOTHER_FEATURE =
+      Exemptions.of(
+          // It copies the functions and the quotas.
+          "pd.feature.definitions.DefinitionStore",
+          // They keep the breaks that the log backup has not passed.
+          "pd.feature.history.HistoryExtension",
+          "pd.feature.history.HistoryTicker");
+
+  private static boolean usesPdFeature(JavaClass user) {
+    return user.getDirectDependenciesFromSelf().stream()
+        .map(used -> used.getTargetClass().getPackageName())
+        .anyMatch(name ->
+            name.startsWith("dev.cairn.pd.feature.") && !name.equals(user.getPackageName()));
+  }
 
   private static DescribedPredicate<JavaClass> features(String root) {
     return resideInAnyPackage(
@@ -41,20 +67,36 @@ final class ExtensionBoundaryTest {
   }
 
   @Test
-  void onlyTheListOfPdsExtensionsUsesItsFeatures() {
+  void theRestOfPdUsesNoFeature() {
     ArchitectureClasses.checkProduct(
         noClasses()
-            .that(
-                Exemptions.of("pd.feature", "pd.PdExtensions")
-                    .othersUnder(ArchitectureClasses.ROOT))
+            .that(USERS_OF_PD_FEATURES.othersUnder(ArchitectureClasses.ROOT))
+            .and()
+            .resideOutsideOfPackage("dev.cairn.pd.feature..")
             .should()
             .dependOnClassesThat(resideInAPackage("dev.cairn.pd.feature..")));
   }
 
   @Test
+  void everyListedClassUsesAFeatureOfPd() {
+    for (var listed : List.of(USERS_OF_PD_FEATURES, USERS_OF_ANOTHER_FEATURE)) {
+      listed.assertNoneIsStale(
+          ArchitectureClasses.ROOT,
+          ArchitectureClasses.product(),
+          ExtensionBoundaryTest::usesPdFeature);
+    }
+  }
+
+  @Test
   void noFeatureUsesAnother() {
     ArchitectureClasses.checkProduct(
-        slices().matching("dev.cairn.(*).feature.(*)..").should().notDependOnEachOther());
+        slices()
+            .matching("dev.cairn.(*).feature.(*)..")
+            .should()
+            .notDependOnEachOther()
+            .ignoreDependency(
+                not(USERS_OF_ANOTHER_FEATURE.othersUnder(ArchitectureClasses.ROOT)),
+                resideInAPackage("dev.cairn.pd.feature..")));
   }
 
   @Test

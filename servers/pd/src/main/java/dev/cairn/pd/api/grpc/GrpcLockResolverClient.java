@@ -6,7 +6,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
-import dev.cairn.pd.service.gc.LockResolverClient;
+import dev.cairn.pd.service.locks.LockResolverClient;
 import dev.cairn.rpc.channel.ChannelPool;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;

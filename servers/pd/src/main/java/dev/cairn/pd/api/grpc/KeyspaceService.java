@@ -35,7 +35,7 @@ public final class KeyspaceService extends KeyspaceGrpc.KeyspaceImplBase {
   public KeyspaceService(
       RpcDispatcher dispatcher, PdService pd, PdService.Components components, Loop jobLoop) {
     this.dispatcher = dispatcher;
-    this.keyspaces = components.safePoints().keyspaces();
+    this.keyspaces = components.keyspaces();
     this.splitter =
         new KeyspaceSplitter(
             components.driver(), pd.heartbeats()::send, components.clock(), jobLoop);

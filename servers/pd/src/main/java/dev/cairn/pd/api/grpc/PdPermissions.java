@@ -6,7 +6,6 @@ import dev.cairn.net.access.PermissionTable;
 import dev.cairn.net.recovery.RecoveryApi;
 import dev.cairn.pd.service.etcd.BlockingEtcd;
 import dev.cairn.pd.service.etcd.EtcdStore;
-import dev.cairn.pd.service.resourcegroup.ResourceGroups;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -25,8 +24,8 @@ public final class PdPermissions {
   static final List<KeyRange> INSPECTED_ETCD_KEYS =
       Stream.of(
               "/cairn/",
-              ResourceGroups.SETTINGS,
-              ResourceGroups.KEYSPACE_SETTINGS,
+              "resource_group/settings/",
+              "resource_group/keyspace/settings/",
               "/global/config/")
           .map(BlockingEtcd::under)
           .map(request -> EtcdStore.rangeOf(request.getKey(), request.getRangeEnd()))
@@ -75,7 +74,6 @@ public final class PdPermissions {
               "ScanRegions",
               "BatchScanRegions",
               "GetOperator")
-          .with(Permission.CLIENT, PD, "GetGCSafePoint", "GetGCSafePointV2", "GetGCState")
           .with(
               Permission.CLIENT,
               "keyspacepb.Keyspace/",
@@ -89,7 +87,6 @@ public final class PdPermissions {
           // The metadata holds the credentials of the log backup task.
           .with(Permission.ADMIN, "GET ", RecoveryApi.METADATA)
           .with(Permission.MEMBER, "POST ", RecoveryApi.POLL)
-          .with(Permission.INSPECT, PD, "GetAllGCSafePointV2", "GetAllKeyspacesGCStates")
           .with(Permission.INSPECT, "keyspacepb.Keyspace/", "GetAllKeyspaces")
           .with(
               Permission.INSPECT,

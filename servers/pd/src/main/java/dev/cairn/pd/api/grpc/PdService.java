@@ -9,17 +9,11 @@ import dev.cairn.pd.metadata.kv.IdAllocator;
 import dev.cairn.pd.metadata.member.Membership;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.service.etcd.EtcdStore;
-import dev.cairn.pd.service.gc.ClientGcWorker;
-import dev.cairn.pd.service.safepoint.GcStateManager;
+import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import dev.cairn.pd.service.tso.ExternalTimestamp;
 import dev.cairn.pd.service.tso.TsoAllocator;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
-import java.util.function.Consumer;
-import kvproto.pdpb.AdvanceGCSafePointRequest;
-import kvproto.pdpb.AdvanceGCSafePointResponse;
-import kvproto.pdpb.AdvanceTxnSafePointRequest;
-import kvproto.pdpb.AdvanceTxnSafePointResponse;
 import kvproto.pdpb.AllocIDRequest;
 import kvproto.pdpb.AllocIDResponse;
 import kvproto.pdpb.AskBatchSplitRequest;
@@ -28,15 +22,7 @@ import kvproto.pdpb.BatchScanRegionsRequest;
 import kvproto.pdpb.BatchScanRegionsResponse;
 import kvproto.pdpb.BootstrapRequest;
 import kvproto.pdpb.BootstrapResponse;
-import kvproto.pdpb.DeleteGCBarrierRequest;
-import kvproto.pdpb.DeleteGCBarrierResponse;
-import kvproto.pdpb.DeleteGlobalGCBarrierRequest;
-import kvproto.pdpb.DeleteGlobalGCBarrierResponse;
 import kvproto.pdpb.ErrorType;
-import kvproto.pdpb.GetAllGCSafePointV2Request;
-import kvproto.pdpb.GetAllGCSafePointV2Response;
-import kvproto.pdpb.GetAllKeyspacesGCStatesRequest;
-import kvproto.pdpb.GetAllKeyspacesGCStatesResponse;
 import kvproto.pdpb.GetAllStoresRequest;
 import kvproto.pdpb.GetAllStoresResponse;
 import kvproto.pdpb.GetClusterConfigRequest;
@@ -45,12 +31,6 @@ import kvproto.pdpb.GetClusterInfoRequest;
 import kvproto.pdpb.GetClusterInfoResponse;
 import kvproto.pdpb.GetExternalTimestampRequest;
 import kvproto.pdpb.GetExternalTimestampResponse;
-import kvproto.pdpb.GetGCSafePointRequest;
-import kvproto.pdpb.GetGCSafePointResponse;
-import kvproto.pdpb.GetGCSafePointV2Request;
-import kvproto.pdpb.GetGCSafePointV2Response;
-import kvproto.pdpb.GetGCStateRequest;
-import kvproto.pdpb.GetGCStateResponse;
 import kvproto.pdpb.GetMembersRequest;
 import kvproto.pdpb.GetMembersResponse;
 import kvproto.pdpb.GetMinTSRequest;
@@ -87,10 +67,6 @@ import kvproto.pdpb.ScatterRegionRequest;
 import kvproto.pdpb.ScatterRegionResponse;
 import kvproto.pdpb.SetExternalTimestampRequest;
 import kvproto.pdpb.SetExternalTimestampResponse;
-import kvproto.pdpb.SetGCBarrierRequest;
-import kvproto.pdpb.SetGCBarrierResponse;
-import kvproto.pdpb.SetGlobalGCBarrierRequest;
-import kvproto.pdpb.SetGlobalGCBarrierResponse;
 import kvproto.pdpb.SplitAndScatterRegionsRequest;
 import kvproto.pdpb.SplitAndScatterRegionsResponse;
 import kvproto.pdpb.SplitRegionsRequest;
@@ -101,19 +77,11 @@ import kvproto.pdpb.StoreHeartbeatRequest;
 import kvproto.pdpb.StoreHeartbeatResponse;
 import kvproto.pdpb.TsoRequest;
 import kvproto.pdpb.TsoResponse;
-import kvproto.pdpb.UpdateGCSafePointRequest;
-import kvproto.pdpb.UpdateGCSafePointResponse;
-import kvproto.pdpb.UpdateGCSafePointV2Request;
-import kvproto.pdpb.UpdateGCSafePointV2Response;
-import kvproto.pdpb.UpdateServiceGCSafePointRequest;
-import kvproto.pdpb.UpdateServiceGCSafePointResponse;
-import kvproto.pdpb.UpdateServiceSafePointV2Request;
-import kvproto.pdpb.UpdateServiceSafePointV2Response;
 import kvproto.pdpb.WatchGlobalConfigRequest;
 import kvproto.pdpb.WatchGlobalConfigResponse;
 
 /// The `pdpb.PD` service on the leader. Routes each RPC to its handler and thread pool; other RPCs
-/// return UNIMPLEMENTED. Thread-safe.
+/// return UNIMPLEMENTED unless an extension serves them, as GC does. Thread-safe.
 public final class PdService extends PDGrpc.PDImplBase {
   private final RpcDispatcher dispatcher;
   private final PlacementDriver driver;
@@ -125,8 +93,7 @@ public final class PdService extends PDGrpc.PDImplBase {
   private final RegionHandler regions;
   private final SplitScatterHandler splitScatter;
   private final QueryRegionHandler queries;
-  private final GcHandler gc;
-  private final LegacyGcHandler legacyGc;
+
   private final GlobalConfigHandler globalConfig;
   private final HeartbeatStreams heartbeats;
 
@@ -140,8 +107,7 @@ public final class PdService extends PDGrpc.PDImplBase {
       TsoAllocator oracle,
       ExternalTimestamp externalTimestamp,
       IdAllocator ids,
-      GcStateManager safePoints,
-      ClientGcWorker clientGc,
+      KeyspaceManager keyspaces,
       FormatCoordinator formats,
       List<HeartbeatListener> listeners,
       EtcdStore etcd,
@@ -153,13 +119,9 @@ public final class PdService extends PDGrpc.PDImplBase {
   /// @param slowQueryPool for slow queries
   public record Threads(Loops.Pool commitPool, Loops.Pool slowQueryPool) {}
 
-  /// `jobLoop` runs split and scatter jobs and resumes throttled heartbeat streams; `onFatal`
-  /// receives failures that must stop PD.
-  public PdService(
-      Components components, Threads threads, Loop jobLoop, Consumer<Throwable> onFatal) {
-    this.dispatcher =
-        new RpcDispatcher(
-            components.membership.clusterId(), components.driver::isBootstrapped, threads, onFatal);
+  /// `jobLoop` runs split and scatter jobs and resumes throttled heartbeat streams.
+  public PdService(Components components, RpcDispatcher dispatcher, Loop jobLoop) {
+    this.dispatcher = dispatcher;
     this.driver = components.driver;
     this.oracle = components.oracle;
     this.externalTimestamp = components.externalTimestamp;
@@ -176,9 +138,6 @@ public final class PdService extends PDGrpc.PDImplBase {
             components.listeners);
     this.regions = new RegionHandler(dispatcher, components.driver, components.listeners);
     this.queries = new QueryRegionHandler(dispatcher, components.driver, regions);
-    var advancer = new GcSafePointAdvancer(components.safePoints, components.clientGc);
-    this.gc = new GcHandler(dispatcher, components.safePoints, advancer);
-    this.legacyGc = new LegacyGcHandler(dispatcher, components.safePoints, advancer);
     this.globalConfig = new GlobalConfigHandler(components.etcd);
     this.heartbeats =
         new HeartbeatStreams(
@@ -395,102 +354,6 @@ public final class PdService extends PDGrpc.PDImplBase {
           }
           return response.build();
         });
-  }
-
-  @Override
-  public void getGCSafePoint(
-      GetGCSafePointRequest request, StreamObserver<GetGCSafePointResponse> out) {
-    dispatcher.respondOnCommitPool(request.getHeader(), out, legacyGc::get);
-  }
-
-  @Override
-  public void updateGCSafePoint(
-      UpdateGCSafePointRequest request, StreamObserver<UpdateGCSafePointResponse> out) {
-    var wait = GcSafePointAdvancer.allowedWait();
-    dispatcher.respondWhenComplete(request.getHeader(), out, () -> legacyGc.update(request, wait));
-  }
-
-  @Override
-  public void updateServiceGCSafePoint(
-      UpdateServiceGCSafePointRequest request,
-      StreamObserver<UpdateServiceGCSafePointResponse> out) {
-    dispatcher.respondOnCommitPool(request.getHeader(), out, () -> legacyGc.updateService(request));
-  }
-
-  @Override
-  public void getGCSafePointV2(
-      GetGCSafePointV2Request request, StreamObserver<GetGCSafePointV2Response> out) {
-    dispatcher.respondOnCommitPool(request.getHeader(), out, () -> legacyGc.getV2(request));
-  }
-
-  @Override
-  public void getAllGCSafePointV2(
-      GetAllGCSafePointV2Request request, StreamObserver<GetAllGCSafePointV2Response> out) {
-    dispatcher.respondOnCommitPool(request.getHeader(), out, legacyGc::getAllV2);
-  }
-
-  @Override
-  public void updateGCSafePointV2(
-      UpdateGCSafePointV2Request request, StreamObserver<UpdateGCSafePointV2Response> out) {
-    var wait = GcSafePointAdvancer.allowedWait();
-    dispatcher.respondWhenComplete(
-        request.getHeader(), out, () -> legacyGc.updateV2(request, wait));
-  }
-
-  @Override
-  public void updateServiceSafePointV2(
-      UpdateServiceSafePointV2Request request,
-      StreamObserver<UpdateServiceSafePointV2Response> out) {
-    dispatcher.respondOnCommitPool(
-        request.getHeader(), out, () -> legacyGc.updateServiceV2(request));
-  }
-
-  @Override
-  public void getGCState(GetGCStateRequest request, StreamObserver<GetGCStateResponse> out) {
-    dispatcher.respondOnCommitPool(request.getHeader(), out, () -> gc.state(request));
-  }
-
-  @Override
-  public void advanceTxnSafePoint(
-      AdvanceTxnSafePointRequest request, StreamObserver<AdvanceTxnSafePointResponse> out) {
-    dispatcher.respondOnCommitPool(request.getHeader(), out, () -> gc.advanceTxnSafePoint(request));
-  }
-
-  @Override
-  public void advanceGCSafePoint(
-      AdvanceGCSafePointRequest request, StreamObserver<AdvanceGCSafePointResponse> out) {
-    var wait = GcSafePointAdvancer.allowedWait();
-    dispatcher.respondWhenComplete(
-        request.getHeader(), out, () -> gc.advanceGcSafePoint(request, wait));
-  }
-
-  @Override
-  public void setGCBarrier(SetGCBarrierRequest request, StreamObserver<SetGCBarrierResponse> out) {
-    dispatcher.respondOnCommitPool(request.getHeader(), out, () -> gc.setBarrier(request));
-  }
-
-  @Override
-  public void deleteGCBarrier(
-      DeleteGCBarrierRequest request, StreamObserver<DeleteGCBarrierResponse> out) {
-    dispatcher.respondOnCommitPool(request.getHeader(), out, () -> gc.deleteBarrier(request));
-  }
-
-  @Override
-  public void setGlobalGCBarrier(
-      SetGlobalGCBarrierRequest request, StreamObserver<SetGlobalGCBarrierResponse> out) {
-    dispatcher.respondOnCommitPool(request.getHeader(), out, () -> gc.setGlobalBarrier(request));
-  }
-
-  @Override
-  public void deleteGlobalGCBarrier(
-      DeleteGlobalGCBarrierRequest request, StreamObserver<DeleteGlobalGCBarrierResponse> out) {
-    dispatcher.respondOnCommitPool(request.getHeader(), out, () -> gc.deleteGlobalBarrier(request));
-  }
-
-  @Override
-  public void getAllKeyspacesGCStates(
-      GetAllKeyspacesGCStatesRequest request, StreamObserver<GetAllKeyspacesGCStatesResponse> out) {
-    dispatcher.respondOnCommitPool(request.getHeader(), out, () -> gc.allStates(request));
   }
 
   @Override

@@ -140,7 +140,7 @@ public final class RpcDispatcher {
   }
 
   /// A success header, or NOT_BOOTSTRAPPED before bootstrap.
-  ResponseHeader bootstrapCheckedHeader() {
+  public ResponseHeader bootstrapCheckedHeader() {
     return bootstrapped.getAsBoolean()
         ? okHeader()
         : errorHeader(ErrorType.NOT_BOOTSTRAPPED, "cluster is not bootstrapped");

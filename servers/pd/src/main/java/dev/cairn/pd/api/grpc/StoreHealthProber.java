@@ -2,11 +2,8 @@ package dev.cairn.pd.api.grpc;
 
 import dev.cairn.base.env.Env;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.pd.cluster.StoreInfo;
-import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
-import dev.cairn.pd.service.gc.LockResolverClient;
-import dev.cairn.pd.service.logbackup.StoreVerifier;
+import dev.cairn.pd.service.locks.LockResolverClient;
 import dev.cairn.rpc.channel.ChannelPool;
 import dev.cairn.rpc.channel.EventLoops;
 import dev.cairn.rpc.tls.Tls;
@@ -17,7 +14,6 @@ import io.grpc.health.v1.HealthGrpc;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -47,20 +43,14 @@ public final class StoreHealthProber implements AutoCloseable {
     return new GrpcPeerLogReader(channels);
   }
 
-  /// A verifier of the stores in `driver` that shares these connections.
-  public StoreVerifier storeVerifier(PlacementDriver driver) {
-    return new StoreVerifier(
-        id ->
-            Optional.ofNullable(driver.store(id))
-                .map(StoreInfo::meta)
-                .filter(store -> store.state() != StoreMeta.State.TOMBSTONE)
-                .map(StoreMeta::address),
-        new GrpcDigestReader(channels));
-  }
-
   /// A prober of stores' raw formats that shares these connections.
   public RawFormatProber rawFormatProber() {
     return new RawFormatProber(channels);
+  }
+
+  /// The connections to the stores. Thread-safe.
+  public ChannelPool channels() {
+    return channels;
   }
 
   @Override

@@ -3,16 +3,15 @@ package dev.cairn.pd.feature.backup;
 import dev.cairn.net.access.Permission;
 import dev.cairn.net.access.PermissionTable;
 import dev.cairn.pd.api.http.HttpApi;
+import dev.cairn.pd.cluster.StoreInfo;
+import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.pd.extension.LeaderCore;
 import dev.cairn.pd.extension.MemberContext;
 import dev.cairn.pd.extension.PdExtension;
 import dev.cairn.pd.extension.TermBuilder;
-import dev.cairn.pd.service.backupschedule.BackupSchedules;
-import dev.cairn.pd.service.gc.ExpiredLockResolver;
-import dev.cairn.pd.service.logbackup.BackupHistory;
-import dev.cairn.pd.service.logbackup.LogBackupTasks;
 import dev.cairn.pd.service.tso.TsoClock;
 import java.time.Duration;
+import java.util.Optional;
 
 /// Keeps the log backup's task and the backup schedule, which the stores carry out.
 public final class BackupExtension implements PdExtension {
@@ -37,8 +36,16 @@ public final class BackupExtension implements PdExtension {
   @Override
   public void startTerm(LeaderCore core, TermBuilder term) {
     var env = core.env();
-    var verifier = core.probes().storeVerifier(core.driver());
-    var tasks = new LogBackupTasks(core.meta(), env.clock(), core.gc(), core::nextTimestamp);
+    var verifier =
+        new StoreVerifier(
+            id ->
+                Optional.ofNullable(core.driver().store(id))
+                    .map(StoreInfo::meta)
+                    .filter(store -> store.state() != StoreMeta.State.TOMBSTONE)
+                    .map(StoreMeta::address),
+            new GrpcDigestReader(core.probes().channels()));
+    var tasks =
+        new LogBackupTasks(core.meta(), env.clock(), core.safePoints(), core::nextTimestamp);
     var history = new BackupHistory(core.meta(), tasks, core::nextTimestamp, env.random());
     term.publish(LogBackupTasks.class, tasks);
     term.addService(new LogBackupTaskService(core, tasks, history, verifier));

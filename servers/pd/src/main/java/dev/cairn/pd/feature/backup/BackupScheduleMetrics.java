@@ -1,7 +1,5 @@
 package dev.cairn.pd.feature.backup;
 
-import dev.cairn.pd.service.backupschedule.BackupSchedules;
-import dev.cairn.pd.service.backupschedule.ScheduleStatus;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;

@@ -3,8 +3,6 @@ package dev.cairn.pd.feature.backup;
 import com.google.protobuf.ByteString;
 import dev.cairn.pd.api.grpc.RpcDispatcher;
 import dev.cairn.pd.extension.LeaderCore;
-import dev.cairn.pd.service.backupschedule.BackupSchedules;
-import dev.cairn.pd.service.logbackup.StoreVerifier;
 import dev.cairn.rpc.placement.StoreToken;
 import io.grpc.stub.StreamObserver;
 import kvproto.cairnpb.BackupScheduleHeartbeatRequest;

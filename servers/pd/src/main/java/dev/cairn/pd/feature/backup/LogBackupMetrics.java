@@ -1,7 +1,6 @@
 package dev.cairn.pd.feature.backup;
 
 import dev.cairn.base.tso.Timestamps;
-import dev.cairn.pd.service.logbackup.LogBackupTasks;
 import dev.cairn.pd.service.tso.TsoClock;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;

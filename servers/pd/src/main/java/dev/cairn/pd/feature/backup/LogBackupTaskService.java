@@ -2,9 +2,6 @@ package dev.cairn.pd.feature.backup;
 
 import dev.cairn.pd.api.grpc.RpcDispatcher;
 import dev.cairn.pd.extension.LeaderCore;
-import dev.cairn.pd.service.logbackup.BackupHistory;
-import dev.cairn.pd.service.logbackup.LogBackupTasks;
-import dev.cairn.pd.service.logbackup.StoreVerifier;
 import dev.cairn.rpc.placement.StoreToken;
 import io.grpc.stub.StreamObserver;
 import java.util.function.Supplier;

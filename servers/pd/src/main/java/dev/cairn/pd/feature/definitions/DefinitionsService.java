@@ -4,7 +4,6 @@ import dev.cairn.base.tso.Timestamps;
 import dev.cairn.net.revocation.Revocations;
 import dev.cairn.pd.api.grpc.RpcDispatcher;
 import dev.cairn.pd.extension.LeaderCore;
-import dev.cairn.pd.service.definitions.DefinitionStore;
 import dev.cairn.pd.service.etcd.BlockingEtcd;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -28,7 +27,7 @@ final class DefinitionsService extends DefinitionsGrpc.DefinitionsImplBase {
     this.dispatcher = core.dispatcher();
     this.definitions =
         new DefinitionStore(
-            new BlockingEtcd(core.etcd()), core.driver(), core.gc().keyspaces(), revocations);
+            new BlockingEtcd(core.etcd()), core.driver(), core.keyspaces(), revocations);
     this.core = core;
   }
 
@@ -82,7 +81,7 @@ final class DefinitionsService extends DefinitionsGrpc.DefinitionsImplBase {
       throw new IllegalArgumentException("before_ts is in the future");
     }
     var blockers = new TreeSet<String>();
-    var gc = core.gc();
+    var gc = core.safePoints();
     try {
       for (var state : gc.states()) {
         gc.update(state.scope(), points -> points.discardHistory(timestamp))

@@ -1,4 +1,4 @@
-/// The definitions that a backup or a standby copies from PD.
+/// The part of PD's metadata that a backup or a standby copies.
 @NullMarked
 package dev.cairn.pd.feature.definitions;
 

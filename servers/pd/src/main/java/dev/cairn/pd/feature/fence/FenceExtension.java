@@ -5,7 +5,6 @@ import dev.cairn.net.access.PermissionTable;
 import dev.cairn.pd.extension.LeaderCore;
 import dev.cairn.pd.extension.PdExtension;
 import dev.cairn.pd.extension.TermBuilder;
-import dev.cairn.pd.service.fence.FenceStore;
 
 /// Records the write fences, and sends them to the stores.
 public final class FenceExtension implements PdExtension {

@@ -2,7 +2,6 @@ package dev.cairn.pd.feature.fence;
 
 import dev.cairn.pd.api.grpc.RpcDispatcher;
 import dev.cairn.pd.extension.LeaderCore;
-import dev.cairn.pd.service.fence.FenceStore;
 import io.grpc.stub.StreamObserver;
 import kvproto.cairnpb.ChangeFenceRequest;
 import kvproto.cairnpb.ChangeFenceResponse;

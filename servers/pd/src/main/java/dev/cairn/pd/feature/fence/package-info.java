@@ -1,4 +1,4 @@
-/// Write fences in PD.
+/// PD's record of the write fences, which the stores enforce.
 @NullMarked
 package dev.cairn.pd.feature.fence;
 

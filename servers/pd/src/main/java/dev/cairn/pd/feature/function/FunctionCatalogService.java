@@ -5,8 +5,6 @@ import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.extension.LeaderCore;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.service.etcd.BlockingEtcd;
-import dev.cairn.pd.service.function.FunctionCatalog;
-import dev.cairn.pd.service.function.FunctionRollout;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import kvproto.cairnpb.DeleteFunctionRequest;

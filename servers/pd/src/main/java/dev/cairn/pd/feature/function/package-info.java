@@ -1,4 +1,4 @@
-/// PD's catalog of functions.
+/// The deployed WebAssembly functions, and which stores have loaded them.
 @NullMarked
 package dev.cairn.pd.feature.function;
 

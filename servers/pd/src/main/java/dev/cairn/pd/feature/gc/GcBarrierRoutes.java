@@ -10,7 +10,6 @@ import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 import dev.cairn.pd.api.http.JsonRouter;
 import dev.cairn.pd.metadata.recovery.RecoveryHold;
 import dev.cairn.pd.service.keyspace.KeyspaceException;
-import dev.cairn.pd.service.logbackup.LogBackupTasks;
 import dev.cairn.pd.service.safepoint.GcBarrier;
 import dev.cairn.pd.service.safepoint.GcScope;
 import dev.cairn.pd.service.safepoint.GcStateManager;
@@ -34,7 +33,7 @@ record GcBarrierRoutes(GcStateManager states, Clock clock) {
   /// The global barriers that PD itself holds, and how each is released.
   private static final Map<String, String> PROTECTED =
       Map.of(
-          LogBackupTasks.BARRIER,
+          GcStateManager.LOG_BACKUP,
           "it keeps the changes that the log backup has not saved yet; `cairn log stop` ends the"
               + " backup and removes it",
           RecoveryHold.BARRIER,

@@ -5,8 +5,7 @@ import dev.cairn.net.access.PermissionTable;
 import dev.cairn.pd.extension.LeaderCore;
 import dev.cairn.pd.extension.PdExtension;
 import dev.cairn.pd.extension.TermBuilder;
-import dev.cairn.pd.service.history.BreakStore;
-import dev.cairn.pd.service.logbackup.LogBackupTasks;
+import dev.cairn.pd.feature.backup.LogBackupTasks;
 import java.time.Duration;
 
 /// Records the breaks in history, among them those of an unsafe recovery.
@@ -23,7 +22,7 @@ public final class HistoryExtension implements PdExtension {
     var breaks = new BreakStore(core.meta(), core.env().clock(), core::nextTimestamp);
     term.addService(new HistoryService(core, breaks));
     var ticker =
-        new HistoryTicker(breaks, core.driver(), core.gc(), term.get(LogBackupTasks.class));
+        new HistoryTicker(breaks, core.driver(), core.safePoints(), term.get(LogBackupTasks.class));
     term.every(Duration.ofSeconds(1), ticker::tick);
   }
 }

@@ -3,7 +3,6 @@ package dev.cairn.pd.feature.history;
 import dev.cairn.base.history.BreakGateway;
 import dev.cairn.pd.api.grpc.RpcDispatcher;
 import dev.cairn.pd.extension.LeaderCore;
-import dev.cairn.pd.service.history.BreakStore;
 import dev.cairn.rpc.placement.BreakCodec;
 import io.grpc.stub.StreamObserver;
 import kvproto.cairnpb.BreakInfo;

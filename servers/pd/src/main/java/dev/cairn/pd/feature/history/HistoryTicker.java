@@ -1,10 +1,9 @@
 package dev.cairn.pd.feature.history;
 
 import dev.cairn.base.tso.Timestamps;
+import dev.cairn.pd.feature.backup.LogBackupTasks;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.schedule.unsaferecovery.UnsafeRecoveryProgress;
-import dev.cairn.pd.service.history.BreakStore;
-import dev.cairn.pd.service.logbackup.LogBackupTasks;
 import dev.cairn.pd.service.safepoint.GcState;
 import dev.cairn.pd.service.safepoint.GcStateManager;
 import kvproto.cairnpb.LogTaskInfo;

@@ -1,4 +1,4 @@
-/// Breaks in history in PD.
+/// The durable record of breaks in history. Start at `BreakStore`.
 @NullMarked
 package dev.cairn.pd.feature.history;
 

@@ -7,8 +7,6 @@ import dev.cairn.pd.extension.LeaderCore;
 import dev.cairn.pd.extension.MemberContext;
 import dev.cairn.pd.extension.PdExtension;
 import dev.cairn.pd.extension.TermBuilder;
-import dev.cairn.pd.service.resourcegroup.GroupUsage;
-import dev.cairn.pd.service.resourcegroup.ResourceControl;
 import java.time.Duration;
 import java.util.Map;
 
@@ -44,7 +42,7 @@ public final class QuotaExtension implements PdExtension {
     var guard = new LeaderGuard(core::etcd);
     term.addService(new ResourceManagerService(guard, control.tokens()));
     term.addService(new QuotaService(guard, control.quotas()));
-    term.addRoutes(new QuotaRoutes(control, core.gc().keyspaces(), core.driver())::register);
+    term.addRoutes(new QuotaRoutes(control, core.keyspaces(), core.driver())::register);
     term.every(SAVE_INTERVAL, term.publish(GroupUsage.class, control.tokens().usage())::save);
   }
 }

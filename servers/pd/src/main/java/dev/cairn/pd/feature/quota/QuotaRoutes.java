@@ -7,12 +7,10 @@ import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.pd.api.http.HttpApi;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 import dev.cairn.pd.api.http.JsonRouter;
+import dev.cairn.pd.feature.function.FunctionCatalog;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
-import dev.cairn.pd.service.function.FunctionCatalog;
 import dev.cairn.pd.service.keyspace.KeyspaceException;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
-import dev.cairn.pd.service.resourcegroup.ResourceControl;
-import dev.cairn.pd.service.resourcegroup.TenantQuota;
 import java.util.HashMap;
 import kvproto.cairnpb.Tenant;
 
@@ -88,7 +86,8 @@ record QuotaRoutes(ResourceControl control, KeyspaceManager keyspaces, Placement
     var tenant = Tenant.newBuilder().setFunction(body.path("function").asText());
     if (!tenant.getFunction().matches(FunctionCatalog.NAME) || body.path("keyspace").isTextual()) {
       throw new IllegalArgumentException(
-          "a quota for a function needs its valid name, and takes a certificate name but no keyspace");
+          "a quota for a function needs its valid name, and takes a certificate name but no"
+              + " keyspace");
     }
     return body.path("name").isTextual()
         ? tenant.setName(body.path("name").asText()).build()

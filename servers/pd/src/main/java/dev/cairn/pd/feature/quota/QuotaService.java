@@ -3,8 +3,6 @@ package dev.cairn.pd.feature.quota;
 import dev.cairn.pd.api.grpc.etcd.LeaderGuard;
 import dev.cairn.pd.api.grpc.etcd.MappedCallback;
 import dev.cairn.pd.service.etcd.BlockingEtcd;
-import dev.cairn.pd.service.resourcegroup.QuotaAllocator;
-import dev.cairn.pd.service.resourcegroup.TenantQuota;
 import io.grpc.stub.StreamObserver;
 import java.util.function.Function;
 import kvproto.cairnpb.QuotaGrpc;

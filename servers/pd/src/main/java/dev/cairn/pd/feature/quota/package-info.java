@@ -1,4 +1,5 @@
-/// Quotas and resource groups in PD.
+/// Rate limits: resource groups, which clients enforce, and quotas, which stores enforce. PD
+/// divides the rate of each among those that enforce it.
 @NullMarked
 package dev.cairn.pd.feature.quota;
 

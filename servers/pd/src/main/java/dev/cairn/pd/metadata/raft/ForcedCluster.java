@@ -20,11 +20,10 @@ import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.kv.MetaNumberCodec;
 import dev.cairn.pd.metadata.kv.MetaView;
+import dev.cairn.pd.metadata.kv.RecoveryHooks;
 import dev.cairn.pd.metadata.member.Membership;
 import dev.cairn.pd.service.etcd.RevisionJump;
-import dev.cairn.pd.service.history.BreakStore;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
-import dev.cairn.pd.service.logbackup.BackupHistory;
 import dev.cairn.pd.service.safepoint.GcStateManager;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -64,9 +63,11 @@ public final class ForcedCluster {
   private final Env env;
   private final Engine engine;
   private final RaftLog log;
+  private final RecoveryHooks hooks;
 
-  public ForcedCluster(Env env, Engine engine, RaftLog log) {
+  public ForcedCluster(Env env, Engine engine, RaftLog log, RecoveryHooks hooks) {
     this.env = env;
+    this.hooks = hooks;
     this.engine = engine;
     this.log = log;
   }
@@ -144,7 +145,8 @@ public final class ForcedCluster {
     if (membership.clusterId() == 0) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
-          "--force-new-cluster needs a member that has the cluster's metadata, but this one never received it; use another member's data directory, or 'cairn pd-recover'");
+          "--force-new-cluster needs a member that has the cluster's metadata, but this one never"
+              + " received it; use another member's data directory, or 'cairn pd-recover'");
     }
     var self = membership.self();
     var addresses = new ArrayList<String>();
@@ -167,8 +169,8 @@ public final class ForcedCluster {
     long time = Math.max(now, MetaNumberCodec.read(meta, MetaKeys.TSO_BOUND, 0));
     long bound = time + tsoWindow.plus(TIMESTAMP_MARGIN).toMillis();
     changes.put(MetaKeys.TSO_BOUND, bound);
-    BreakStore.putPdRecovery(changes, Timestamps.ofMillis(bound));
-    BackupHistory.putPdRecovery(meta, Timestamps.ofMillis(bound), changes);
+
+    hooks.onRecovery(meta, Timestamps.ofMillis(bound), changes);
     KeyspaceManager.skipIds(meta, changes);
     int tokens = RevisionJump.add(meta, REVISION_MARGIN, 0, Set.of(), changes);
     if (tokens > 0) {
@@ -176,7 +178,8 @@ public final class ForcedCluster {
           .atWarn()
           .addKeyValue("tokens", tokens)
           .log(
-              "the tokens of the HTTP API are disabled, since a revocation may be lost; see `cairn token enable`");
+              "the tokens of the HTTP API are disabled, since a revocation may be lost; see `cairn"
+                  + " token enable`");
     }
   }
 

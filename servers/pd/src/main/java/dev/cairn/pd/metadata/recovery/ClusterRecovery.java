@@ -13,6 +13,7 @@ import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.kv.MetaNumberCodec;
 import dev.cairn.pd.metadata.kv.MetaStore;
+import dev.cairn.pd.metadata.kv.RecoveryHooks;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -49,6 +50,7 @@ public final class ClusterRecovery {
   private final Clock clock;
   private final int maxReplicas;
   private final Services services;
+  private final RecoveryHooks hooks;
   private final RecoveryRecords records;
   private final SurveyCollector collector = new SurveyCollector();
   private long startedNanos;
@@ -75,8 +77,10 @@ public final class ClusterRecovery {
   private record Assessment(long cluster, MetadataFile file, Evidence evidence) {}
 
   /// `maxReplicas` is PD's startup setting.
-  public ClusterRecovery(MetaStore meta, Clock clock, int maxReplicas, Services services) {
+  public ClusterRecovery(
+      MetaStore meta, Clock clock, int maxReplicas, Services services, RecoveryHooks hooks) {
     this.meta = meta;
+    this.hooks = hooks;
     this.clock = clock;
     this.maxReplicas = maxReplicas;
     this.services = services;
@@ -137,9 +141,11 @@ public final class ClusterRecovery {
           "this PD already serves cluster "
               + clusterId()
               + (RecoveryHold.isHeld(meta)
-                  ? ", and has been recovered; see --status. After --force-new-cluster, add --from-old-member"
+                  ? ", and has been recovered; see --status. After --force-new-cluster, add"
+                        + " --from-old-member"
                   : ". If it was continued from a surviving member, add --from-old-member. If a"
-                      + " new, empty store bootstrapped it, stop both and empty their directories"));
+                        + " new, empty store bootstrapped it, stop both and empty their"
+                        + " directories"));
     }
   }
 
@@ -207,7 +213,7 @@ public final class ClusterRecovery {
     assessment = known;
     var obstacles = obstacles(known);
     if (obstacles.isEmpty()) {
-      var rebuild = new MetadataRebuild(meta, clock, known.evidence(), known.file());
+      var rebuild = new MetadataRebuild(meta, clock, known.evidence(), known.file(), hooks);
       var findings =
           rebuild.run(known.cluster(), collector.describeOthers(known.cluster()), maxReplicas);
       findings.forEach(line -> log.atInfo().addKeyValue("finding", line).log("PD recovered"));
@@ -271,7 +277,7 @@ public final class ClusterRecovery {
   /// The content of a [MetadataFile] with every change that PD has acknowledged.
   public byte[] save() {
     checkServing();
-    var file = MetadataFile.capture(meta, clock.wallMillis());
+    var file = MetadataFile.capture(meta, clock.wallMillis(), hooks);
     if (!services.hasLease()) {
       throw notLeading();
     }

@@ -12,7 +12,7 @@ import dev.cairn.pd.metadata.format.StoredFormatLevels;
 import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.kv.MetaNumberCodec;
 import dev.cairn.pd.metadata.kv.MetaView;
-import dev.cairn.pd.service.logbackup.LogBackupTasks;
+import dev.cairn.pd.metadata.kv.RecoveryHooks;
 import dev.cairn.raft.log.Entry;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -55,14 +55,14 @@ public final class MetadataFile implements MetaView {
   }
 
   /// Copies the metadata as of one moment.
-  public static MetadataFile capture(MetaView meta, long nowMillis) {
+  public static MetadataFile capture(MetaView meta, long nowMillis, RecoveryHooks hooks) {
     var entries = new TreeMap<Key, byte[]>();
     for (var entry : meta.range(KeyRange.ALL, Integer.MAX_VALUE)) {
       if (isSaved(entry.key())) {
         entries.put(entry.key(), entry.value());
       }
     }
-    entries.computeIfPresent(MetaKeys.LOG_BACKUP_TASK, (_, task) -> LogBackupTasks.exported(task));
+    hooks.beforeSave(entries);
     return new MetadataFile(nowMillis, entries);
   }
 

@@ -19,12 +19,10 @@ import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.kv.MetaNumberCodec;
 import dev.cairn.pd.metadata.kv.MetaStore;
+import dev.cairn.pd.metadata.kv.RecoveryHooks;
 import dev.cairn.pd.metadata.raft.ForcedCluster;
 import dev.cairn.pd.service.etcd.RevisionJump;
-import dev.cairn.pd.service.history.BreakStore;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
-import dev.cairn.pd.service.logbackup.BackupHistory;
-import dev.cairn.pd.service.logbackup.LogBackupTasks;
 import dev.cairn.pd.service.safepoint.GcStateManager;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -57,13 +55,16 @@ final class MetadataRebuild {
   private final Clock clock;
   private final Evidence evidence;
   private final MetadataFile file;
+  private final RecoveryHooks hooks;
   private final boolean hasFile;
   private final boolean fromOldMember;
   private final MetaBatch commit = new MetaBatch();
   private final List<String> findings = new ArrayList<>();
 
-  MetadataRebuild(MetaStore meta, Clock clock, Evidence evidence, MetadataFile file) {
+  MetadataRebuild(
+      MetaStore meta, Clock clock, Evidence evidence, MetadataFile file, RecoveryHooks hooks) {
     this.meta = meta;
+    this.hooks = hooks;
     this.clock = clock;
     this.evidence = evidence;
     this.file = file;
@@ -130,10 +131,12 @@ final class MetadataRebuild {
 
   private void warnOfLostBreaks() {
     findings.add(
-        "warning: watches and standbys cannot resume, since the record of changes outside transactions may be incomplete");
+        "warning: watches and standbys cannot resume, since the record of changes outside"
+            + " transactions may be incomplete");
     if (meta.get(MetaKeys.LOG_BACKUP_TASK) != null) {
       findings.add(
-          "warning: the log backup has ended. A backup schedule replaces it; otherwise stop the task, start a new one and take a full backup");
+          "warning: the log backup has ended. A backup schedule replaces it; otherwise stop the"
+              + " task, start a new one and take a full backup");
     }
   }
 
@@ -165,9 +168,9 @@ final class MetadataRebuild {
             Math.max(seenId, stored(MetaKeys.ID_BOUND)) + IdAllocator.LOST_IDS_MARGIN,
             tsoBound * ForcedCluster.IDS_PER_MILLI);
     commit.put(MetaKeys.TSO_BOUND, tsoBound).put(MetaKeys.ID_BOUND, idBound);
-    BreakStore.putPdRecovery(commit, Timestamps.ofMillis(tsoBound));
-    BackupHistory.putPdRecovery(meta, Timestamps.ofMillis(tsoBound), commit);
-    commit.delete(GcStateManager.globalBarrierKey(LogBackupTasks.BARRIER));
+
+    hooks.onRecovery(meta, Timestamps.ofMillis(tsoBound), commit);
+    commit.delete(GcStateManager.globalBarrierKey(GcStateManager.LOG_BACKUP));
     var clients = new TreeSet<String>();
     savedBlocks().forEach(blocks -> clients.addAll(blocks.clients()));
     clients.forEach(client -> findings.add("the client '%s' stays blocked".formatted(client)));
@@ -339,7 +342,9 @@ final class MetadataRebuild {
   private void warnOfUnknownState() {
     if (!hasRunningStore() && evidence.request().timestamp() == 0) {
       findings.add(
-          "warning: no store has kept running, so timestamps that reached no store's data are unknown. If the lost PD's clock was ahead and an application holds one, run `cairn pd-recover --from-old-member --timestamp TS` before clients return");
+          "warning: no store has kept running, so timestamps that reached no store's data are"
+              + " unknown. If the lost PD's clock was ahead and an application holds one, run"
+              + " `cairn pd-recover --from-old-member --timestamp TS` before clients return");
     }
     findings.add(
         "warning: PD cannot tell whether a store listed above had been removed%s. If one had, stop it and run `cairn ctl store delete ID`"

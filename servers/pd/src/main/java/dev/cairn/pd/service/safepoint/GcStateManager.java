@@ -8,10 +8,12 @@ import dev.cairn.base.format.FormatGate;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaKeys;
+import dev.cairn.pd.metadata.kv.MetaNumberCodec;
 import dev.cairn.pd.metadata.kv.MetaStore;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -36,6 +38,9 @@ public final class GcStateManager {
 
   /// The service safe point of a whole-cluster backup, which upstream treats as a global barrier.
   public static final String NATIVE_BR = "native_br";
+
+  /// The id of the log backup task's global barrier.
+  public static final String LOG_BACKUP = "cairn-log-backup";
 
   private final MetaStore meta;
   private final Clock clock;
@@ -286,5 +291,14 @@ public final class GcStateManager {
       throw new CairnException(ErrorCode.BUG, "unknown GC scope " + scope.label());
     }
     return points;
+  }
+
+  /// If no leader has stored the time by which GC measures ages, stores that of the last
+  /// timestamps. A new leader must call this before it allocates any by its own clock.
+  public static void inheritTime(MetaStore meta, Duration tsoWindow) {
+    long bound = MetaNumberCodec.read(meta, MetaKeys.TSO_BOUND, 0);
+    if (bound != 0 && meta.get(MetaKeys.GC_TIME) == null) {
+      meta.apply(new MetaBatch().put(MetaKeys.GC_TIME, bound - tsoWindow.toMillis()));
+    }
   }
 }

@@ -12,6 +12,7 @@ import dev.cairn.engine.raftlog.LogEntry;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.engine.raftlog.segment.SegmentRaftLog;
 import dev.cairn.engine.raftlog.segment.SegmentRaftLogConfig;
+import dev.cairn.pd.PdExtensions;
 import dev.cairn.pd.metadata.kv.EngineView;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
 import dev.cairn.pd.metadata.kv.MetaBatch;
@@ -54,7 +55,8 @@ final class ForcedClusterTest {
   }
 
   private MemberIdentity force() {
-    return new ForcedCluster(env, engine, log).apply(old, List.of("http://a:1"), WINDOW);
+    return new ForcedCluster(env, engine, log, PdExtensions.RECOVERY)
+        .apply(old, List.of("http://a:1"), WINDOW);
   }
 
   @Test

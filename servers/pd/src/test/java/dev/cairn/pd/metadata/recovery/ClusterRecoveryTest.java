@@ -18,16 +18,17 @@ import dev.cairn.net.recovery.RecoveryRequest;
 import dev.cairn.net.recovery.RecoveryStatus;
 import dev.cairn.net.recovery.RecoveryStatus.Phase;
 import dev.cairn.pd.cluster.RegionInfo;
+import dev.cairn.pd.feature.backup.BackupHistory;
+import dev.cairn.pd.feature.backup.LogBackupTasks;
 import dev.cairn.pd.metadata.format.StoredFormatLevels;
 import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.kv.MetaNumberCodec;
 import dev.cairn.pd.schedule.operator.Operator;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
-import dev.cairn.pd.service.logbackup.BackupHistory;
-import dev.cairn.pd.service.logbackup.LogBackupTasks;
 import dev.cairn.pd.service.safepoint.GcBarrier;
 import dev.cairn.pd.service.safepoint.GcScope;
+import dev.cairn.pd.service.safepoint.GcStateManager;
 import dev.cairn.rpc.placement.ClientBlocks;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -372,7 +373,7 @@ final class ClusterRecoveryTest {
     var old = recovered(onlyStore());
     var task = LogTaskInfo.newBuilder().setName("log").setStartTs(1).setCheckpoint(300).build();
     old.meta.apply(new MetaBatch().put(MetaKeys.LOG_BACKUP_TASK, task.toByteArray()));
-    old.gc().setGlobalBarrier(LogBackupTasks.BARRIER, 300, GcBarrier.FOREVER);
+    old.gc().setGlobalBarrier(GcStateManager.LOG_BACKUP, 300, GcBarrier.FOREVER);
     for (long safePoint : new long[] {300, 301}) {
       var fresh = new RecoveringPd();
       var store = onlyStore();
@@ -386,7 +387,7 @@ final class ClusterRecoveryTest {
           .isGreaterThan(BackupHistory.current(old.meta).getId());
       tasks.tick();
       assertThat(fresh.gc().globalBarriers())
-          .noneMatch(one -> one.id().equals(LogBackupTasks.BARRIER));
+          .noneMatch(one -> one.id().equals(GcStateManager.LOG_BACKUP));
     }
   }
 

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.pd.PdExtensions;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
 import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaKeys;
@@ -32,7 +33,7 @@ final class MetadataFileTest {
   }
 
   private byte[] file() {
-    return MetadataFile.capture(meta, 77).encode();
+    return MetadataFile.capture(meta, 77, PdExtensions.RECOVERY).encode();
   }
 
   /// The file with one number changed and a matching checksum.

@@ -8,6 +8,7 @@ import dev.cairn.base.testing.ManualClock;
 import dev.cairn.net.recovery.RecoveryApi.Poll;
 import dev.cairn.net.recovery.RecoveryRequest;
 import dev.cairn.net.recovery.RecoveryStatus;
+import dev.cairn.pd.PdExtensions;
 import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.config.ScheduleConfig;
 import dev.cairn.pd.metadata.format.StoredFormatLevels;
@@ -48,12 +49,12 @@ final class RecoveringPd implements ClusterRecovery.Services {
 
   RecoveringPd() {
     meta.apply(new MetaBatch().put(MetaKeys.CLUSTER_ID, PROVISIONAL_ID));
-    recovery = new ClusterRecovery(new FailingStore(), clock, 3, this);
+    recovery = new ClusterRecovery(new FailingStore(), clock, 3, this, PdExtensions.RECOVERY);
     restart();
   }
 
   void electLeader() {
-    recovery = new ClusterRecovery(new FailingStore(), clock, 3, this);
+    recovery = new ClusterRecovery(new FailingStore(), clock, 3, this, PdExtensions.RECOVERY);
     restart();
   }
 

@@ -7,7 +7,6 @@ import dev.cairn.base.testing.ManualClock;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
 import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaKeys;
-import dev.cairn.pd.service.gc.GcHorizon;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongConsumer;
@@ -186,7 +185,7 @@ final class SafePointsTest {
             .put(MetaKeys.TSO_BOUND, now + 3_000)
             .put(MetaKeys.CLUSTER_GC.barrier("old"), GcBarrierStore.encode(15, now + 60_000)));
     clock.shiftWallClock(Duration.ofDays(1));
-    GcHorizon.inheritTime(meta, Duration.ofSeconds(3));
+    GcStateManager.inheritTime(meta, Duration.ofSeconds(3));
     assertThat(load().state().barriers()).containsExactly(new GcBarrier("old", 60, 15));
   }
 

@@ -6,27 +6,27 @@ import io.grpc.stub.StreamObserver;
 
 /// The server side of a bidirectional stream that reads the next request only after the previous
 /// one is handled, and ends at most once. Thread-safe.
-final class FlowControlledStream<T> {
+public final class FlowControlledStream<T> {
   private final ServerCallStreamObserver<T> out;
   private boolean requestInProgress;
   private boolean halfClosed;
   private boolean ended;
 
   /// Must be created before the service method returns.
-  FlowControlledStream(StreamObserver<T> out) {
+  public FlowControlledStream(StreamObserver<T> out) {
     this.out = (ServerCallStreamObserver<T>) out;
     this.out.disableAutoRequest();
     this.out.request(1);
   }
 
   /// Marks a request as in progress. Returns false if the stream has ended.
-  synchronized boolean beginRequest() {
+  public synchronized boolean beginRequest() {
     requestInProgress = true;
     return !ended;
   }
 
   /// Marks the request as handled and reads the next.
-  synchronized void finishRequest() {
+  public synchronized void finishRequest() {
     requestInProgress = false;
     if (halfClosed) {
       complete();
@@ -35,25 +35,25 @@ final class FlowControlledStream<T> {
     }
   }
 
-  synchronized void send(T message) {
+  public synchronized void send(T message) {
     if (!ended) {
       out.onNext(message);
     }
   }
 
-  synchronized boolean isReady() {
+  public synchronized boolean isReady() {
     return !ended && out.isReady();
   }
 
   /// The client has sent its last request and may still be waiting for the response.
-  synchronized void onHalfClose() {
+  public synchronized void onHalfClose() {
     halfClosed = true;
     if (!requestInProgress) {
       complete();
     }
   }
 
-  synchronized void fail(EtcdError error) {
+  public synchronized void fail(EtcdError error) {
     if (!ended) {
       ended = true;
       out.onError(LeaderGuard.status(error));
@@ -61,7 +61,7 @@ final class FlowControlledStream<T> {
   }
 
   /// The client has disconnected.
-  synchronized void onCancel() {
+  public synchronized void onCancel() {
     ended = true;
   }
 

@@ -1,5 +1,0 @@
-/// PD's record of the write fences, which the stores enforce.
-@NullMarked
-package dev.cairn.pd.service.fence;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// The deployed WebAssembly functions, and which stores have loaded them.
-@NullMarked
-package dev.cairn.pd.service.function;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package dev.cairn.pd.feature.gc;
+
+import org.jspecify.annotations.NullMarked;

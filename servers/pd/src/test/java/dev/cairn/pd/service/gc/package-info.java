@@ -1,4 +1,0 @@
-@NullMarked
-package dev.cairn.pd.service.gc;
-
-import org.jspecify.annotations.NullMarked;

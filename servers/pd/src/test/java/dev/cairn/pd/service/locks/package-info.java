@@ -1,0 +1,4 @@
+@NullMarked
+package dev.cairn.pd.service.locks;
+
+import org.jspecify.annotations.NullMarked;
