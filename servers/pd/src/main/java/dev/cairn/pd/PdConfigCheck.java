@@ -61,8 +61,11 @@ public final class PdConfigCheck {
     return listen;
   }
 
-  /// The hosts that the member's certificate must list.
-  public static List<String> advertisedHosts(PdConfig config) {
+  /// The hosts that the member's certificate must list; none without TLS.
+  public static List<String> certificateHosts(PdConfig config) {
+    if (!config.security().tls().isOn()) {
+      return List.of();
+    }
     var client =
         config.advertiseClientUrls().isEmpty() ? config.clientUrls() : config.advertiseClientUrls();
     var peer =

@@ -87,6 +87,17 @@ record PdPeers(PdConfig config) {
     return warnings;
   }
 
+  /// The record that this member reports. Without peer URLs in it, the recorded ones are kept. The
+  /// listen URL never replaces a recorded URL, as other members may not be able to reach it.
+  Member withUrls(Member stored, ClientUrl client) {
+    boolean shouldUpdate =
+        !config.advertisePeerUrls().isEmpty()
+            || (stored.peerUrls().isEmpty() && !config.peerUrls().isEmpty());
+    return stored
+        .withClientUrls(List.of(client.toString()))
+        .withPeerUrls(shouldUpdate ? List.of(advertisedPeerUrl()) : List.of());
+  }
+
   private static String address(String url) {
     return URI.create(url).getAuthority();
   }

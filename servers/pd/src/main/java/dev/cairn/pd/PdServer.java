@@ -1,74 +1,36 @@
 package dev.cairn.pd;
 
 import dev.cairn.base.env.Env;
-import dev.cairn.base.env.Loops;
 import dev.cairn.base.env.WatchedLoops;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.base.format.MemberFormat;
 import dev.cairn.base.format.TikvVersion;
-import dev.cairn.engine.Engine;
 import dev.cairn.engine.encryption.DataEncryption;
-import dev.cairn.engine.raftlog.RaftLog;
-import dev.cairn.engine.raftlog.segment.SegmentRaftLog;
-import dev.cairn.engine.raftlog.segment.SegmentRaftLogConfig;
-import dev.cairn.engine.rocks.RocksEngine;
-import dev.cairn.engine.rocks.RocksOptions;
 import dev.cairn.net.access.AccessControl;
-import dev.cairn.net.access.OwnCertificate;
 import dev.cairn.net.access.PermissionTable;
-import dev.cairn.net.debug.DebugRoutes;
-import dev.cairn.net.debug.DiagnosticsService;
-import dev.cairn.net.ready.CertificateChecks;
 import dev.cairn.net.ready.Readiness;
-import dev.cairn.net.ready.ReadinessLevel;
-import dev.cairn.net.ready.ReadyCheck;
-import dev.cairn.net.ready.ReadyMetrics;
-import dev.cairn.net.ready.ReadyRoutes;
 import dev.cairn.net.revocation.RevocationRoute;
-import dev.cairn.net.revocation.Revocations;
-import dev.cairn.net.status.RuntimeMetrics;
 import dev.cairn.net.status.StatusRoute;
 import dev.cairn.net.status.StatusRoutes;
-import dev.cairn.net.status.TlsRoute;
 import dev.cairn.net.warmup.WarmUp;
 import dev.cairn.pd.api.admission.ShedQueries;
 import dev.cairn.pd.api.admission.SlowQueryExecutor;
 import dev.cairn.pd.api.grpc.ClientPort;
-import dev.cairn.pd.api.grpc.LocalStatusRoutes;
 import dev.cairn.pd.api.grpc.MemberInfoFetcher;
 import dev.cairn.pd.api.grpc.PdPermissions;
 import dev.cairn.pd.api.grpc.PdService;
 import dev.cairn.pd.api.grpc.PdWarmUp;
-import dev.cairn.pd.api.grpc.PeerConnections;
 import dev.cairn.pd.api.grpc.RpcLatencyMetrics;
 import dev.cairn.pd.api.grpc.StoreHealthProber;
-import dev.cairn.pd.api.http.JoinClient;
 import dev.cairn.pd.api.tls.PdTls;
 import dev.cairn.pd.config.PdConfig;
 import dev.cairn.pd.extension.CurrentTerm;
 import dev.cairn.pd.extension.MemberContext;
 import dev.cairn.pd.extension.PdExtension;
-import dev.cairn.pd.metadata.format.StoredFormatLevels;
-import dev.cairn.pd.metadata.kv.EngineView;
-import dev.cairn.pd.metadata.kv.MetaKeys;
-import dev.cairn.pd.metadata.kv.MetaNumberCodec;
-import dev.cairn.pd.metadata.member.Member;
 import dev.cairn.pd.metadata.member.Membership;
-import dev.cairn.pd.metadata.raft.MemberIdentity;
 import dev.cairn.pd.metadata.raft.MetaReplica;
 import dev.cairn.pd.metadata.raft.RaftTimingConfig;
-import dev.cairn.pd.monitoring.metrics.FaultToleranceMetrics;
-import dev.cairn.pd.monitoring.metrics.MemberMetrics;
-import dev.cairn.pd.monitoring.metrics.PdMetrics;
-import dev.cairn.pd.monitoring.metrics.TsoMetrics;
-import dev.cairn.pd.monitoring.ready.PdReadinessChecks;
-import dev.cairn.pd.schedule.driver.PlacementDriver;
-import dev.cairn.pd.service.tso.TsoAllocator;
-import dev.cairn.pd.service.tso.TsoClock;
-import dev.cairn.pd.tolerance.FaultToleranceMonitor;
 import dev.cairn.rpc.channel.HostPort;
-import dev.cairn.rpc.placement.BackgroundMarker;
 import dev.cairn.rpc.tls.Tls;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
@@ -94,7 +56,6 @@ public final class PdServer implements AutoCloseable {
 
   private static final int DURABLE_THREADS = 2;
   private static final int DURABLE_QUEUE_MAX = 4096;
-  private static final long LOG_SEGMENT_BYTES = 16 << 20;
 
   private final Membership membership;
   private final MetaReplica replica;
@@ -183,22 +144,19 @@ public final class PdServer implements AutoCloseable {
     var shed = new ShedQueries(metrics, env.clock());
     var slowQueryPool = SlowQueryExecutor.open(env.loops(), env.clock(), shed, onFatal);
     resources.add(slowQueryPool::close);
-    var local = openReplica(env, config, timing, tls, directory, onFatal, resources);
+    var local = LocalReplica.open(env, config, timing, tls, directory, onFatal, resources);
     var membership = local.membership();
     var currentTerm = new CurrentTerm();
-    var tlsChecks = certificateChecks(env, config, tls);
+    var context = memberContext(unwatched, config, local, tls, metrics, currentTerm, onFatal);
     var warmUp = WarmUp.ofProcess(unwatched);
-    var checks = readinessChecks(failure, local, currentTerm, threads, tlsChecks, warmUp);
-    var readiness = Readiness.open(unwatched, "pd-ready", checks, onFatal);
+    var status = new MemberStatus(context, local.replica(), warmUp, failure);
+    var readiness = Readiness.open(unwatched, "pd-ready", status.checks(threads), onFatal);
     resources.add(readiness::close);
     var listenAddress = new HostPort(listen.socketHost(), listen.port());
-    var routeDependencies = routeDependencies(env, config, slowQueryPool, tls);
-    MemberMetrics.register(metrics, local.replica().metrics());
-    var context = memberContext(unwatched, config, local, tls, metrics, currentTerm, onFatal);
     var extensions = openExtensions(context, local, resources);
     var routes =
-        statusRoutes(failure, readiness, currentTerm, routeDependencies, metrics)
-            .withFastRoute(upstreamReadyRoute(failure, local.replica(), warmUp))
+        status
+            .routes(readiness, env.loops(), slowQueryPool)
             .withSlowRoutes(extraRoutes)
             .withSlowRoutes(List.of(RevocationRoute.of("/pd/api/v1", local.revocations())))
             .withPages(server -> extensions.forEach(each -> each.addMemberRoutes(server)));
@@ -208,7 +166,7 @@ public final class PdServer implements AutoCloseable {
             listenAddress, membership, routes, tls, permissions(extensions), times, env.clock());
     resources.add(port::close);
     var boundUrl = advertised.withBoundPort(port.portNumber());
-    var self = withUrls(membership.self(), boundUrl, config);
+    var self = new PdPeers(config).withUrls(membership.self(), boundUrl);
     local.servePeers(self, directory, onFatal);
     var probes = new StoreHealthProber(env, tls.tls());
     resources.add(probes::close);
@@ -235,7 +193,9 @@ public final class PdServer implements AutoCloseable {
     logStarted(config, boundUrl, membership);
     awaitLeadershipIfAlone(membership, leaderServices, failure);
     resources.add(warmUp::close);
-    warmUp.start(new PdWarmUp(warmUp, env.clock(), tls, tlsHosts(config)), readiness::checkNow);
+    warmUp.start(
+        new PdWarmUp(warmUp, env.clock(), tls, PdConfigCheck.certificateHosts(config)),
+        readiness::checkNow);
     return new PdServer(membership, local.replica(), port, boundUrl, resources, failure);
   }
 
@@ -251,29 +211,6 @@ public final class PdServer implements AutoCloseable {
     resources.add(encryption::close);
     encryption.start(directory, onFatal);
     return directory;
-  }
-
-  /// The leader asks every second for this member's format levels. Each time, the member compares
-  /// its directory with the required level in its own copy of the metadata.
-  private static Supplier<MemberFormat> formatReporter(
-      Env env,
-      Engine engine,
-      DataDirectory directory,
-      Consumer<Throwable> onFatal,
-      CloseStack resources) {
-    var marker = new BackgroundMarker(directory, env.loops(), onFatal);
-    resources.add(marker::close);
-    var levels = new StoredFormatLevels(new EngineView(engine));
-    return () -> {
-      marker.require(levels.required());
-      return MemberFormat.of(directory);
-    };
-  }
-
-  private static LocalStatusRoutes.Dependencies routeDependencies(
-      Env env, PdConfig config, Loops.Pool slowQueryPool, PdTls tls) {
-    var diagnostics = new DiagnosticsService(env.loops(), config.dataDir());
-    return new LocalStatusRoutes.Dependencies(slowQueryPool, env.loops(), tls.tls(), diagnostics);
   }
 
   private static PdTls openTls(
@@ -341,198 +278,6 @@ public final class PdServer implements AutoCloseable {
         .addKeyValue("members", membership.voters().size())
         .addKeyValue("data_dir", config.dataDir())
         .log("PD started");
-  }
-
-  private static List<String> tlsHosts(PdConfig config) {
-    return config.security().tls().isOn() ? PdConfigCheck.advertisedHosts(config) : List.of();
-  }
-
-  /// Only logs a problem, because a single member can serve without connecting to anyone.
-  private static List<ReadyCheck> certificateChecks(Env env, PdConfig config, PdTls tls) {
-    var own = new OwnCertificate(tls.tls(), tlsHosts(config));
-    if (!own.problem().isEmpty()) {
-      log.atError().addKeyValue("reason", own.problem()).log("TLS connections will fail");
-    }
-    return CertificateChecks.of(own, ReadinessLevel.ADVISORY, env.clock());
-  }
-
-  private static List<ReadyCheck> readinessChecks(
-      CompletableFuture<Void> failure,
-      LocalReplica local,
-      CurrentTerm currentTerm,
-      WatchedLoops threads,
-      List<ReadyCheck> certificates,
-      WarmUp warmUp) {
-    return PdReadinessChecks.of(
-        new PdReadinessChecks.Dependencies(
-            () -> failureCause(failure),
-            local.replica()::leader,
-            local.replica()::lag,
-            () -> knowsRegions(currentTerm.find(PlacementDriver.class).get()),
-            currentTerm.find(TsoClock.class),
-            threads,
-            certificates,
-            warmUp));
-  }
-
-  private static StatusRoute upstreamReadyRoute(
-      CompletableFuture<Void> failure, MetaReplica replica, WarmUp warmUp) {
-    return PdReadinessChecks.upstreamRoute(
-        () -> !failure.isDone() && warmUp.isFinished(), replica::leader, replica::lag);
-  }
-
-  /// False only on a leader that lacks heartbeats from most Regions.
-  private static boolean knowsRegions(@Nullable PlacementDriver driver) {
-    return driver == null || driver.isPrepared();
-  }
-
-  private static @Nullable Throwable failureCause(CompletableFuture<Void> failure) {
-    return failure.isCompletedExceptionally() ? failure.exceptionNow() : null;
-  }
-
-  private static List<String> livenessProblems(@Nullable Throwable stopped) {
-    return stopped == null ? List.of() : List.of("PD has stopped: " + stopped);
-  }
-
-  private static LocalStatusRoutes statusRoutes(
-      CompletableFuture<Void> failure,
-      Readiness readiness,
-      CurrentTerm currentTerm,
-      LocalStatusRoutes.Dependencies routeDependencies,
-      PrometheusRegistry metrics) {
-    RuntimeMetrics.register(metrics);
-    ReadyMetrics.register(metrics, readiness);
-    CertificateChecks.registerMetric(metrics, routeDependencies.tls());
-    TsoMetrics.register(metrics, currentTerm.find(TsoAllocator.class));
-    PdMetrics.register(metrics, currentTerm.find(PlacementDriver.class));
-    FaultToleranceMetrics.register(metrics, currentTerm.find(FaultToleranceMonitor.class));
-    var cheapRoutes = new ArrayList<>(ReadyRoutes.of(readiness));
-    cheapRoutes.add(TlsRoute.of("/pd/api/v1", routeDependencies.tls()));
-    cheapRoutes.add(StatusRoutes.live(() -> livenessProblems(failureCause(failure))));
-    var slowRoutes = new ArrayList<>(DebugRoutes.all());
-    slowRoutes.add(StatusRoutes.metrics(metrics));
-    return new LocalStatusRoutes(cheapRoutes, slowRoutes, routeDependencies);
-  }
-
-  private static Member withUrls(Member stored, ClientUrl client, PdConfig config) {
-    return stored
-        .withClientUrls(List.of(client.toString()))
-        .withPeerUrls(newPeerUrls(stored, config));
-  }
-
-  /// The peer URLs to record for this member, or none to keep the recorded ones. The listen URL
-  /// never replaces a recorded URL, as other members may not be able to reach it.
-  private static List<String> newPeerUrls(Member stored, PdConfig config) {
-    boolean shouldUpdate =
-        !config.advertisePeerUrls().isEmpty()
-            || (stored.peerUrls().isEmpty() && !config.peerUrls().isEmpty());
-    return shouldUpdate ? List.of(new PdPeers(config).advertisedPeerUrl()) : List.of();
-  }
-
-  /// This member's metadata replica and its connections to the other members.
-  private record LocalReplica(
-      MetaReplica replica,
-      MemberAdmission admission,
-      Membership membership,
-      Revocations revocations) {
-    PeerConnections links() {
-      return admission.links();
-    }
-
-    void servePeers(Member self, DataDirectory directory, Consumer<Throwable> onFatal)
-        throws IOException {
-      links().serve(replica.inbound(), self, directory.snapshotDir().resolve("receive"), onFatal);
-      admission.watch();
-    }
-  }
-
-  private static LocalReplica openReplica(
-      Env env,
-      PdConfig config,
-      RaftTimingConfig timing,
-      PdTls tls,
-      DataDirectory directory,
-      Consumer<Throwable> onFatal,
-      CloseStack resources)
-      throws IOException {
-    var engine = RocksEngine.open(env.disk(), directory.engineDir(), RocksOptions.withoutWal());
-    resources.add(engine::close);
-    var segments = SegmentRaftLogConfig.defaults().withSegmentBytes(LOG_SEGMENT_BYTES);
-    var raftLog = SegmentRaftLog.open(env.disk(), directory.raftLogDir(), segments);
-    resources.add(raftLog::close);
-    var revocations = Revocations.load(tls.tls(), env.disk(), config.dataDir());
-    var stored = loadOrCreateIdentity(env, config, tls, engine, raftLog, directory);
-    var snapshots = directory.snapshotDir();
-    var format = formatReporter(env, engine, directory, onFatal, resources);
-    var admission = new MemberAdmission(env, config, tls, engine, raftLog, stored, onFatal);
-    resources.add(admission::close);
-    var links = admission.links();
-    links.openPort(format);
-    var identity = admission.admit();
-    directory.markAsMember();
-    var dependencies =
-        new MetaReplica.Dependencies(env, engine, raftLog, links.transport(), snapshots, onFatal);
-    var replica = new MetaReplica(dependencies, identity, timing);
-    resources.add(replica::close);
-    var membership =
-        new Membership(replica.view(), identity.self(), replica::leader, admission.peerAddresses());
-    var exchange =
-        MemberRevocations.follow(revocations, tls.tls(), membership, env.loops(), onFatal);
-    resources.add(exchange::close);
-    // The first member to start gets no answer, and relies on its file.
-    var _ = exchange.catchUp();
-    return new LocalReplica(replica, admission, membership, revocations);
-  }
-
-  private static MemberIdentity loadOrCreateIdentity(
-      Env env,
-      PdConfig config,
-      PdTls tls,
-      Engine engine,
-      RaftLog raftLog,
-      DataDirectory directory) {
-    if (config.forceNewCluster() && MemberIdentity.read(engine, config.name()) == null) {
-      throw PdConfigCheck.nothingToForce(config);
-    }
-    var joinUrls = new PdPeers(config).joinUrls();
-    if (joinUrls.isEmpty()) {
-      return new PdPeers(config).initialMembers().loadOrBootstrap(engine, raftLog, env.disk());
-    }
-    var call = new JoinClient(joinUrls, tls);
-    var stored = MemberIdentity.read(engine, config.name());
-    if (stored != null) {
-      checkCluster(MetaNumberCodec.read(new EngineView(engine), MetaKeys.CLUSTER_ID, 0), call);
-      return stored;
-    }
-    var self = ClientUrl.parse("--client-urls", config.clientUrls()).toString();
-    for (var pd : joinUrls) {
-      if (pd.toString().equals(self) || pd.toString().equals(config.advertiseClientUrls())) {
-        throw new CairnException(
-            ErrorCode.CONFIG_INVALID,
-            "--join lists this member's own URL %s: list only members of the running cluster"
-                .formatted(pd));
-      }
-    }
-    var accepted = call.join(config.name(), new PdPeers(config).advertisedPeerUrl());
-    directory.mark(accepted.required());
-    var joinState = accepted.joinState();
-    log.atInfo()
-        .addKeyValue("name", config.name())
-        .addKeyValue("members", joinState.members().stream().map(Member::name).toList())
-        .log("joining the PD cluster as a learner; waiting for a metadata snapshot");
-    return joinState.initializeStorage(engine, raftLog, env.disk());
-  }
-
-  /// A member that restarts with `--join` needs no response from those URLs, but fails if they
-  /// belong to another cluster.
-  private static void checkCluster(long localId, JoinClient call) {
-    long remoteId = localId == 0 ? 0 : call.clusterId();
-    if (remoteId != 0 && remoteId != localId) {
-      throw new CairnException(
-          ErrorCode.DATA_DIR_FOREIGN,
-          "the data directory belongs to cluster %s, but --join points to cluster %s"
-              .formatted(Long.toUnsignedString(localId), Long.toUnsignedString(remoteId)));
-    }
   }
 
   private static void awaitLeadershipIfAlone(

@@ -143,7 +143,7 @@ public final class PdCommand extends CliCommand {
         console(),
         config,
         security.tls(),
-        security.tls().isOn() ? PdConfigCheck.advertisedHosts(config) : List.of(),
+        PdConfigCheck.certificateHosts(config),
         security.rolesPath(),
         security.auditLogPath(),
         withoutEffect)) {

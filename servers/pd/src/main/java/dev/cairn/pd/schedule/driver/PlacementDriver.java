@@ -16,7 +16,6 @@ import dev.cairn.pd.cluster.StoreChangeResult;
 import dev.cairn.pd.cluster.StoreEvent;
 import dev.cairn.pd.cluster.StoreHeartbeatResult;
 import dev.cairn.pd.cluster.StoreInfo;
-import dev.cairn.pd.cluster.StoreLoad;
 import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.pd.cluster.StoreSettings;
 import dev.cairn.pd.cluster.StoreStats;
@@ -27,9 +26,7 @@ import dev.cairn.pd.health.StoreHealthStatus;
 import dev.cairn.pd.metadata.kv.IdAllocator;
 import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaStore;
-import dev.cairn.pd.schedule.operator.Operator;
 import dev.cairn.pd.schedule.operator.OperatorStatus;
-import dev.cairn.pd.schedule.operator.OperatorStep;
 import dev.cairn.pd.schedule.operator.ScheduleCommand;
 import dev.cairn.pd.schedule.operator.SplitPolicy;
 import dev.cairn.pd.schedule.scheduler.SchedulerType;
@@ -45,16 +42,14 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// The core of the placement driver, without networking: handles heartbeats, answers Region lookups
-/// and decides which commands to send to leaders. One lock guards all state. No I/O is awaited
-/// under it; calls that must be durable wait after releasing it.
+/// The thread-safe entry to the cluster's state and its scheduling: one lock guards [RaftCluster],
+/// [SchedulingCoordinator] and unsafe recovery. No I/O is awaited under it; calls that must be
+/// durable wait after releasing it.
 ///
 /// A Region is checked on each of its heartbeats and by the patrol in [#tick].
 public final class PlacementDriver {
@@ -65,7 +60,6 @@ public final class PlacementDriver {
   private final SchedulingCoordinator coordinator;
   private final RegionSplits splits;
   private final RegionLiveness liveness;
-  private final Clock clock;
   private final UnsafeRecoveryController unsafeRecovery;
   private final Map<Long, Long> minResolvedTsByStore = new TreeMap<>();
   private volatile Map<Long, StoreRecoveryPlan> recoveryPlans = Map.of();
@@ -82,7 +76,7 @@ public final class PlacementDriver {
     this.cluster =
         new RaftCluster(
             asyncMeta, clock, ids, replication.maxReplicas(), schedule.maxStoreDownTime());
-    this.clock = clock;
+
     this.unsafeRecovery = new UnsafeRecoveryController(asyncMeta, clock, ids, cluster);
     this.coordinator =
         new SchedulingCoordinator(asyncMeta, clock, ids, cluster, schedule, replication);
@@ -258,31 +252,10 @@ public final class PlacementDriver {
     return out;
   }
 
-  /// Records one round of health checks, in which the stores in `serving` reported that they are
-  /// serving.
+  /// See [SchedulingCoordinator#recordHealthCheck].
   public synchronized void recordHealthCheck(
       Set<Long> all, Set<Long> serving, HealthConfig config) {
-    var healthy = new TreeSet<Long>();
-    for (long id : serving) {
-      var store = cluster.stores().get(id);
-      if (store != null && store.millisSinceHeartbeat() <= config.leaseTtl().toMillis()) {
-        healthy.add(id);
-      }
-    }
-    var loads = new TreeMap<Long, StoreLoad>();
-    var stopped = new TreeSet<Long>();
-    for (var store : cluster.stores().all()) {
-      if (store.isInPlannedStop()) {
-        stopped.add(store.id());
-      }
-      boolean hasRecentHeartbeat = store.millisSinceHeartbeat() <= config.leaseTtl().toMillis();
-      loads.put(store.id(), hasRecentHeartbeat ? store.stats().load() : StoreLoad.UNKNOWN);
-    }
-    loads.keySet().retainAll(all);
-    long now = TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos());
-    coordinator.health().setPlannedStops(stopped);
-    coordinator.health().recordChecks(all, healthy, loads, config, now);
-    coordinator.cancelTransfersToFailingStores();
+    coordinator.recordHealthCheck(all, serving, config);
   }
 
   /// Why the store is not healthy; empty if it is.
@@ -447,7 +420,7 @@ public final class PlacementDriver {
 
   /// The status of the Region's running or most recent operator, or null.
   public synchronized @Nullable OperatorStatus operator(long regionId) {
-    return coordinator.operator(regionId);
+    return coordinator.operators().status(regionId);
   }
 
   /// Handles a Region heartbeat.
@@ -508,40 +481,15 @@ public final class PlacementDriver {
     return splits.reportSplit(regions);
   }
 
-  /// Starts an operator that splits a Region at `keys`, or in the middle if the policy does not use
-  /// keys.
+  /// See [OperatorRequests#split].
   public synchronized OperatorRequestResult split(
       long regionId, SplitPolicy policy, List<Key> keys) {
-    var region = cluster.regions().byId(regionId);
-    if (region == null) {
-      return new OperatorRequestResult.UnknownRegion(regionId);
-    }
-    var range = region.region().range();
-    for (Key key : keys) {
-      if (key.equals(range.start()) || !range.contains(key)) {
-        return new OperatorRequestResult.Refused(
-            "key %s does not lie inside region %d %s".formatted(key, regionId, range));
-      }
-    }
-    if (policy == SplitPolicy.USE_KEYS && keys.isEmpty()) {
-      return new OperatorRequestResult.Refused("no keys to split region " + regionId + " at");
-    }
-    return coordinator.startOperator(
-        region,
-        Operator.of(
-            region,
-            Operator.Kind.SPLIT,
-            "region-splitter",
-            List.of(new OperatorStep.Split(range, policy, keys))));
+    return coordinator.requests().split(regionId, policy, keys);
   }
 
-  /// Scatters a Region as a member of `group`; see [dev.cairn.pd.schedule.scatter.RegionScatterer].
+  /// See [OperatorRequests#scatter].
   public synchronized OperatorRequestResult scatter(long regionId, String group) {
-    var region = cluster.regions().byId(regionId);
-    if (region == null) {
-      return new OperatorRequestResult.UnknownRegion(regionId);
-    }
-    return coordinator.scatter(region, group);
+    return coordinator.requests().scatter(regionId, group);
   }
 
   /// Whether the Region has a running operator.

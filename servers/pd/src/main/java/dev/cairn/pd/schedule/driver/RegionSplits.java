@@ -75,7 +75,7 @@ final class RegionSplits {
             .filter(Objects::nonNull)
             .findFirst()
             .orElse(null);
-    regions.forEach(splitRegion -> coordinator.recordRegionSplit(splitRegion.id()));
+    regions.forEach(splitRegion -> coordinator.checkers().recordRegionSplit(splitRegion.id()));
     if (parent != null) {
       // Update the parent first, so that it no longer overlaps the new Regions.
       regions.stream()

@@ -1,20 +1,16 @@
 package dev.cairn.pd.schedule.driver;
 
-import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.Clock;
 import dev.cairn.pd.cluster.RaftCluster;
 import dev.cairn.pd.cluster.RegionInfo;
-import dev.cairn.pd.cluster.RegionQuorum;
+import dev.cairn.pd.cluster.StoreLoad;
+import dev.cairn.pd.config.HealthConfig;
 import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.config.ScheduleConfig;
 import dev.cairn.pd.health.StoreHealthTracker;
 import dev.cairn.pd.metadata.kv.IdAllocator;
 import dev.cairn.pd.metadata.kv.MetaStore;
 import dev.cairn.pd.schedule.checker.CheckerPauses;
-import dev.cairn.pd.schedule.checker.CheckerType;
-import dev.cairn.pd.schedule.checker.DamagedPeerChecker;
-import dev.cairn.pd.schedule.checker.MergeChecker;
-import dev.cairn.pd.schedule.checker.MergeLimits;
 import dev.cairn.pd.schedule.checker.PlacementChecker;
 import dev.cairn.pd.schedule.checker.QuorumGuard;
 import dev.cairn.pd.schedule.checker.ReplicaChecker;
@@ -25,14 +21,12 @@ import dev.cairn.pd.schedule.hot.HotRegionCache;
 import dev.cairn.pd.schedule.label.RegionLabeler;
 import dev.cairn.pd.schedule.operator.Operator;
 import dev.cairn.pd.schedule.operator.OperatorController;
-import dev.cairn.pd.schedule.operator.OperatorStatus;
 import dev.cairn.pd.schedule.operator.OperatorStep;
 import dev.cairn.pd.schedule.operator.ScheduleCommand;
 import dev.cairn.pd.schedule.operator.StoreLimitGate;
 import dev.cairn.pd.schedule.rule.RuleManager;
 import dev.cairn.pd.schedule.rule.RuleSet;
 import dev.cairn.pd.schedule.scatter.RegionScatterer;
-import dev.cairn.pd.schedule.scatter.ScatterResult;
 import dev.cairn.pd.schedule.scheduler.LeaderEvictionPlanner;
 import dev.cairn.pd.schedule.scheduler.LeaderZone;
 import dev.cairn.pd.schedule.scheduler.RecentMoves;
@@ -43,26 +37,23 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Coordinates checkers and schedulers. Checkers repair Regions, visiting each on its heartbeat and
-/// in a patrol. Schedulers then balance the healthy ones.
+/// Holds the parts of scheduling, and runs them in order. [CheckerController] repairs Regions, and
+/// schedulers then balance the healthy ones.
 ///
 /// Schedulers wait until 90% of the Regions have been reported or five minutes have passed.
 /// Otherwise a new PD leader would treat a store that has not reported yet as empty.
 ///
 /// Not thread-safe: [PlacementDriver] holds its lock.
 public final class SchedulingCoordinator {
-  private static final int PATROL_BATCH = 1024;
-  private static final int RETRIES_PER_HEARTBEAT = 4;
-  private static final int RETRIES_PER_TICK = 64;
   private static final long PREPARING_NANOS = Duration.ofMinutes(5).toNanos();
 
-  /// A merge blocks writes to both Regions, and takes longer the more merges run at once.
-  private static final int MERGING_MAX = 2;
-
   private final RaftCluster cluster;
-  private final IdAllocator ids;
   private final Clock clock;
   private final long startedNanos;
   private final ClusterSettings settings;
@@ -71,14 +62,12 @@ public final class SchedulingCoordinator {
   private final RuleManager rules;
   private final RegionLabeler labels;
   private final PlacementChecker placement;
-  private final DamagedPeerChecker damagedPeers;
-  private final RegionRepairQueue repairQueue = new RegionRepairQueue();
   private final HotRegionCache hotCache;
   private Map<Long, FlowRates> hotRates = Map.of();
-  private final MergeChecker mergeChecker;
+  private final CheckerController checkers;
+  private final OperatorRequests requests;
   private final CheckerPauses pauses;
   private final SchedulingHold hold;
-  private final RegionScatterer scatterer;
   private final SchedulerController schedulers;
   private final RecentMoves recentMoves;
   private final LeaderRamp leaderRamp;
@@ -88,7 +77,6 @@ public final class SchedulingCoordinator {
   private final StoreHealthTracker health = new StoreHealthTracker();
   private final LeaderEvictionPlanner offlineStoreEvictor =
       new LeaderEvictionPlanner("evict-offline-store");
-  private @Nullable Key patrolCursor;
   private boolean prepared;
   private boolean hasMoreWork;
 
@@ -101,7 +89,7 @@ public final class SchedulingCoordinator {
       ReplicationConfig replication) {
     this.cluster = cluster;
     this.view = new SchedulerCluster(this, cluster, ids);
-    this.ids = ids;
+
     this.clock = clock;
     this.startedNanos = clock.monotonicNanos();
     this.settings = new ClusterSettings(meta, clock, cluster, schedule, replication);
@@ -121,12 +109,8 @@ public final class SchedulingCoordinator {
             this::effectiveRules,
             labels,
             ids);
-    this.mergeChecker =
-        new MergeChecker(view, placement, ids, clock, () -> MergeLimits.of(settings.schedule()));
-    this.damagedPeers = new DamagedPeerChecker(view);
     this.pauses = new CheckerPauses(clock);
     this.hold = new SchedulingHold(meta);
-    this.scatterer = new RegionScatterer(view, cluster::maxReplicas, ids, clock);
     this.schedulers = new SchedulerController(meta, clock);
     this.recentMoves = new RecentMoves(clock);
     this.leaderRamp = new LeaderRamp(clock);
@@ -134,6 +118,9 @@ public final class SchedulingCoordinator {
     this.removals = new StoreRemovals(this, cluster, clock);
     this.repairs = new RepairProgress(cluster, clock);
     this.hotCache = new HotRegionCache(clock);
+    this.checkers = new CheckerController(this, cluster, view, ids, clock);
+    var scatterer = new RegionScatterer(view, cluster::maxReplicas, ids, clock);
+    this.requests = new OperatorRequests(cluster, ids, operators, checkers, scatterer);
   }
 
   /// The online configuration.
@@ -194,6 +181,19 @@ public final class SchedulingCoordinator {
     return repairs;
   }
 
+  CheckerController checkers() {
+    return checkers;
+  }
+
+  OperatorRequests requests() {
+    return requests;
+  }
+
+  /// See [OperatorRequests#start].
+  public OperatorRequestResult startOperator(long regionId, AdminOperatorRequest request) {
+    return requests.start(regionId, request);
+  }
+
   LeaderRamp leaderRamp() {
     return leaderRamp;
   }
@@ -252,18 +252,10 @@ public final class SchedulingCoordinator {
     boolean hadOperator = operators.hasOperator(info.id());
     var command = operators.dispatch(info);
     if (command == null) {
-      checkRegion(info);
-      if (hadOperator || !repairQueue.isEmpty()) {
-        repairRegions(RETRIES_PER_HEARTBEAT);
-      }
+      checkers.onRegionHeartbeat(info, hadOperator);
       command = operators.dispatch(info);
     }
     return command;
-  }
-
-  /// Records that the Region resulted from a split.
-  void recordRegionSplit(long region) {
-    mergeChecker.recordRegionSplit(region);
   }
 
   /// Patrols some Regions and runs the schedulers. Returns the commands to send.
@@ -271,7 +263,7 @@ public final class SchedulingCoordinator {
     settings.applyToStores();
     labels.expire();
     recentMoves.expire(view.stores());
-    patrolRegions();
+    checkers.patrolRegions();
     removals.tick();
     repairs.tick();
     hotRates = hotCache.hotRates(settings.schedule().hotRegionCacheHitsThreshold());
@@ -319,185 +311,34 @@ public final class SchedulingCoordinator {
     return prepared;
   }
 
-  private void patrolRegions() {
-    var batch = cluster.regions().scanAfter(patrolCursor, PATROL_BATCH);
-    batch.forEach(this::checkRegion);
-    patrolCursor = batch.size() < PATROL_BATCH ? null : batch.getLast().region().range().start();
-    repairRegions(RETRIES_PER_TICK);
-  }
-
-  private void checkRegion(RegionInfo info) {
-    long id = info.id();
-    var damageRepair = settings.schedule().haltScheduling() ? null : damagedPeers.check(info);
-    if (damageRepair != null && operators.start(damageRepair)) {
-      repairQueue.remove(id);
-      return;
-    }
-    boolean replicated = placement.isReplicated(info);
-    if (!replicated && operators.isMergeTarget(id) && unlessPaused(placement.check(info)) != null) {
-      operators.cancel(id, "replica repair takes priority");
-    }
-    // A replica move temporarily adds an extra peer.
-    boolean awaitsOperator =
-        operators.isBalancing(id) ? !hasVoterOnLeavingStore(info) : operators.hasOperator(id);
-    if (replicated || awaitsOperator) {
-      repairQueue.remove(id);
-    } else {
-      repairQueue.put(id, quorumMargin(info));
-    }
-    if (replicated && !awaitsOperator && !operators.hasOperator(id)) {
-      boolean mayImprove =
-          settings.schedule().enableLocationReplacement()
-              && operators.hasCapacity(Operator.Kind.REPLICA);
-      var improvement = mayImprove ? unlessPaused(placement.improveLocation(info)) : null;
-      if (improvement != null) {
-        operators.start(improvement);
-      } else if (!pauses.isPaused(CheckerType.MERGE)
-          && operators.hasCapacity(Operator.Kind.MERGE)
-          && operators.mergingCount() < MERGING_MAX
-          && labels.mayMerge(info.region().range())) {
-        mergeChecker.check(info, new AdjacentRegionLookup()).ifPresent(this::startMerge);
+  /// Records one round of health checks, in which the stores in `serving` reported that they are
+  /// serving.
+  void recordHealthCheck(Set<Long> all, Set<Long> serving, HealthConfig config) {
+    var healthy = new TreeSet<Long>();
+    for (long id : serving) {
+      var store = cluster.stores().get(id);
+      if (store != null && store.millisSinceHeartbeat() <= config.leaseTtl().toMillis()) {
+        healthy.add(id);
       }
     }
-  }
-
-  private @Nullable Operator unlessPaused(@Nullable Operator operator) {
-    return operator == null
-            || pauses.isPaused(
-                CheckerType.of(operator, settings.replication().enablePlacementRules()))
-        ? null
-        : operator;
-  }
-
-  /// Whether a voter is on a leaving store, in which case repair preempts balancing.
-  private boolean hasVoterOnLeavingStore(RegionInfo info) {
-    for (var voter : info.voters()) {
-      var store = view.store(voter.store());
-      if (store != null && store.isLeaving()) {
-        return true;
+    var loads = new TreeMap<Long, StoreLoad>();
+    var stopped = new TreeSet<Long>();
+    for (var store : cluster.stores().all()) {
+      if (store.isInPlannedStop()) {
+        stopped.add(store.id());
       }
+      boolean hasRecentHeartbeat = store.millisSinceHeartbeat() <= config.leaseTtl().toMillis();
+      loads.put(store.id(), hasRecentHeartbeat ? store.stats().load() : StoreLoad.UNKNOWN);
     }
-    return false;
-  }
-
-  /// How many more live voters the Region can lose and still have a quorum.
-  private int quorumMargin(RegionInfo info) {
-    return RegionQuorum.liveVoters(info, 0, view::store) - info.voters().size() / 2 - 1;
-  }
-
-  private void repairRegions(int retries) {
-    repairQueue.retryDelayed(retries);
-    for (int i = 0;
-        i < PATROL_BATCH + retries && operators.hasCapacity(Operator.Kind.REPLICA);
-        i++) {
-      var id = repairQueue.poll();
-      if (id == null) {
-        return;
-      }
-      var info = cluster.regions().byId(id);
-      // A Region without a quorum cannot be repaired and must not block the others.
-      if (info != null && quorumMargin(info) >= 0) {
-        repair(info);
-      }
-    }
-  }
-
-  private void repair(RegionInfo info) {
-    var operator = unlessPaused(placement.check(info));
-    boolean mustWait = operator == null ? mayAwaitStoreLimit(info) : !operators.start(operator);
-    if (mustWait && !operators.hasOperator(info.id())) {
-      repairQueue.delay(info.id(), quorumMargin(info));
-    }
-  }
-
-  private boolean mayAwaitStoreLimit(RegionInfo info) {
-    return view.stores().stream()
-        .anyMatch(store ->
-            store.acceptsReplicas()
-                && !store.withinLimit()
-                && info.region().peerOn(store.id()) == null);
-  }
-
-  private boolean startMerge(MergeChecker.MergeOperators pair) {
-    if (!operators.start(pair.target())) {
-      return false;
-    }
-    boolean sourceStarted = operators.start(pair.source());
-    if (!sourceStarted) {
-      operators.cancel(pair.target().regionId(), "start failed");
-    }
-    return sourceStarted;
-  }
-
-  /// Starts a user-requested operator.
-  OperatorRequestResult startOperator(RegionInfo region, Operator operator) {
-    if (region.leader() == null) {
-      return new OperatorRequestResult.Refused("region " + region.id() + " has no leader");
-    }
-    return operators.start(operator)
-        ? new OperatorRequestResult.Accepted(operators.dispatch(region))
-        : new OperatorRequestResult.Refused(
-            "region "
-                + region.id()
-                + " is busy with another operator, or too many operators are running");
-  }
-
-  /// Starts the operator for an administrator's request. Throws [IllegalArgumentException] if the
-  /// request is impossible.
-  public OperatorRequestResult startOperator(long regionId, AdminOperatorRequest request) {
-    var region = cluster.regions().byId(regionId);
-    if (region == null) {
-      return new OperatorRequestResult.UnknownRegion(regionId);
-    }
-    if (!(request instanceof AdminOperatorRequest.Merge(var targetId))) {
-      return startOperator(
-          region, new AdminOperatorFactory(cluster.stores(), ids).create(region, request));
-    }
-    var target = cluster.regions().byId(targetId);
-    if (target == null) {
-      return new OperatorRequestResult.UnknownRegion(targetId);
-    }
-    var adjacent = new AdjacentRegionLookup();
-    if (!target.equals(adjacent.previous(region)) && !target.equals(adjacent.next(region))) {
-      return new OperatorRequestResult.Refused(
-          "region %d is not adjacent to region %d".formatted(targetId, regionId));
-    }
-    return startMerge(mergeChecker.createMergeOperators(region, target))
-        ? new OperatorRequestResult.Accepted(operators.dispatch(region))
-        : new OperatorRequestResult.Refused(
-            "one of the two regions is busy with another operator, or too many operators are"
-                + " running");
-  }
-
-  /// Scatters a Region as a member of `group`; see [RegionScatterer].
-  OperatorRequestResult scatter(RegionInfo region, String group) {
-    return switch (scatterer.scatter(region, group, operators.status(region.id()))) {
-      case ScatterResult.Done _ -> new OperatorRequestResult.Accepted(null);
-      case ScatterResult.OperatorNeeded(var operator) -> startOperator(region, operator);
-      case ScatterResult.Refused(var reason) -> new OperatorRequestResult.Refused(reason);
-    };
-  }
-
-  /// The status of the Region's running or most recent operator, or null.
-  @Nullable OperatorStatus operator(long regionId) {
-    return operators.status(regionId);
-  }
-
-  private final class AdjacentRegionLookup implements MergeChecker.AdjacentRegions {
-    @Override
-    public @Nullable RegionInfo previous(RegionInfo region) {
-      return cluster.regions().previous(region.region().range().start());
-    }
-
-    @Override
-    public @Nullable RegionInfo next(RegionInfo region) {
-      var end = region.region().range().end();
-      return end.isEmpty() ? null : cluster.regions().byKey(end);
-    }
+    loads.keySet().retainAll(all);
+    long now = TimeUnit.NANOSECONDS.toMillis(clock.monotonicNanos());
+    health.setPlannedStops(stopped);
+    health.recordChecks(all, healthy, loads, config, now);
+    cancelTransfersToFailingStores();
   }
 
   /// Transfers that began before a repeated outage was noticed would otherwise complete after it.
-  void cancelTransfersToFailingStores() {
+  private void cancelTransfersToFailingStores() {
     for (var status : operators().all()) {
       var operator = status.operator();
       if (operator.kind().isBalancing()
