@@ -1,10 +1,13 @@
 package dev.cairn.client.txn;
 
 import com.google.protobuf.ByteString;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.function.Predicate;
+import kvproto.kvrpcpb.CommitRequest;
+import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.Mutation;
 import org.jspecify.annotations.Nullable;
 
@@ -13,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// @param startedAtCommit whether `startTs` was obtained after commit was called
 /// @param validator null if no reads need validation
 /// @param isHot whether a key is known to have a queue, which the next attempt will join
+/// @param isLarge see [#needsSeveralPrewrites]
 record CommitPlan(
     long startTs,
     boolean startedAtCommit,
@@ -21,7 +25,8 @@ record CommitPlan(
     Locks locks,
     @Nullable ReadValidator validator,
     LockWaitLimit lockWaits,
-    Predicate<ByteString> isHot) {
+    Predicate<ByteString> isHot,
+    boolean isLarge) {
   /// The transaction's pessimistic locks.
   ///
   /// @param expectedTs the for_update_ts of each fair lock. A late duplicate of its request could
@@ -36,8 +41,17 @@ record CommitPlan(
     static final Locks NONE = new Locks(Set.of(), Map.of(), 0, false);
   }
 
-  /// Whether it needs several prewrites even in one Region.
-  boolean isLarge() {
+  CommitRequest commitRequest(Context.Builder context, List<ByteString> keys, long ts) {
+    return CommitRequest.newBuilder()
+        .setContext(context)
+        .setStartVersion(startTs)
+        .setCommitVersion(ts)
+        .addAllKeys(keys)
+        .build();
+  }
+
+  /// Whether the mutations need several prewrites even in one Region.
+  static boolean needsSeveralPrewrites(Map<ByteString, Mutation> mutations, ByteString primary) {
     long bytes = (long) mutations.size() * primary.size();
     for (var mutation : mutations.values()) {
       bytes += mutation.getSerializedSize();

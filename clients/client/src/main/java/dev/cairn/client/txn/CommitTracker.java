@@ -34,8 +34,7 @@ final class CommitTracker {
   }
 
   private final int keyCount;
-  private final boolean isAsync;
-  private final boolean allowsOnePhase;
+  private final ProtocolSelector protocols;
 
   private State state = State.PREWRITING;
   private int prewritesInDoubt;
@@ -46,10 +45,9 @@ final class CommitTracker {
   private KeyError refusal = KeyError.getDefaultInstance();
   private @Nullable CairnException failure;
 
-  CommitTracker(int keyCount, boolean isAsync, boolean allowsOnePhase) {
+  CommitTracker(int keyCount, ProtocolSelector protocols) {
     this.keyCount = keyCount;
-    this.isAsync = isAsync;
-    this.allowsOnePhase = allowsOnePhase;
+    this.protocols = protocols;
   }
 
   private void moveTo(State next, State... allowed) {
@@ -61,7 +59,7 @@ final class CommitTracker {
 
   /// Returns 1 if a prewrite of so many keys may commit the transaction, otherwise 0.
   private int commitPoints(int keys) {
-    return isAsync || (allowsOnePhase && keys == keyCount) ? 1 : 0;
+    return protocols.forPrewrite(keys).commitsAtPrewrite() ? 1 : 0;
   }
 
   /// Returns false if the commit has failed, so that the prewrite is not needed.
@@ -130,7 +128,10 @@ final class CommitTracker {
 
   /// An interrupt can end the wait for prewrites that all succeed, which commits an async commit.
   synchronized CommitOutcome endWith(CairnException error) {
-    boolean hasAllLocks = state != State.COMMITTING && isAsync && prewrittenKeys == keyCount;
+    boolean hasAllLocks =
+        state != State.COMMITTING
+            && protocols.planned().commitsAtPrewrite()
+            && prewrittenKeys == keyCount;
     return end(
         error, isInDoubt() || hasAllLocks, State.PREWRITING, State.COMMITTING, State.REFUSED);
   }

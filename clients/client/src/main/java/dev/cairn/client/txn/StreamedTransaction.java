@@ -29,7 +29,7 @@ import kvproto.kvrpcpb.PrewriteRequest;
 import kvproto.kvrpcpb.ResolveLockRequest;
 
 /// Not a public API. An optimistic transaction of any size: it prewrites each part at once and
-/// keeps none in memory, and then commits with 2PC. Each part has the full timeout.
+/// keeps none in memory, and then commits with [TwoPhaseCommit]. Each part has the full timeout.
 ///
 /// Keys are wire keys, and each may be written only once. Not thread-safe; must be closed.
 public final class StreamedTransaction implements AutoCloseable {
@@ -155,7 +155,7 @@ public final class StreamedTransaction implements AutoCloseable {
     return Next.RETRY;
   }
 
-  /// As in [Committer], only the younger of two transactions waits for the other.
+  /// As in [Prewriter], only the younger of two transactions waits for the other.
   private void resolveOrThrow(List<KeyError> errors, CallDeadline deadline) {
     for (var error : errors) {
       if (!error.hasLocked()) {
@@ -188,7 +188,8 @@ public final class StreamedTransaction implements AutoCloseable {
                 CommitPlan.Locks.NONE,
                 null,
                 new LockWaitLimit(),
-                key -> false));
+                key -> false,
+                CommitPlan.needsSeveralPrewrites(primaryPart, primary)));
     var outcome = committer.run(sender.deadlineIn(config.timeout()));
     if (outcome instanceof CommitOutcome.Undetermined) {
       throw new UndeterminedException(

@@ -39,9 +39,6 @@ import org.jspecify.annotations.Nullable;
 /// A read that times out throws [CairnException]. Not thread-safe; end it with [#commit] or
 /// [#rollback].
 public final class Transaction {
-  private static final int INLINE_PREWRITE_KEYS_MAX = 64;
-  private static final long INLINE_PREWRITE_BYTES_MAX = 64 << 10;
-
   /// Speculative locks last for one in this many parts of the timeout or the lock TTL.
   private static final int SPECULATION_DIVISOR = 4;
 
@@ -442,12 +439,12 @@ public final class Transaction {
         }
         earlyLocks.beforeCommit(writeBuffer.keySet(), deadline);
       }
-      if (state == null && isSmall()) {
+      if (state == null && InlinePrewrite.accepts(writeBuffer.values())) {
         // Fail on this thread, not on the one that receives the timestamp.
         var unused = PrimaryKeys.choose(writeBuffer.keySet());
         committer =
-            Committer.beginAndPrewrite(
-                sender, writeBuffer.keySet(), startTs -> committer(begin(startTs), true), deadline);
+            new InlinePrewrite(startTs -> committer(begin(startTs), true))
+                .send(sender, writeBuffer.keySet(), deadline);
       } else {
         var started =
             ensureStarted(writeBuffer.isEmpty() ? null : writeBuffer.firstKey(), deadline);
@@ -478,34 +475,21 @@ public final class Transaction {
           tracker.hasWriteConflict()
               || (earlyLocks != null && tracker.failure() instanceof ConflictException);
       boolean isRolledBack = outcome instanceof CommitOutcome.RolledBack;
-      var unknown =
+      var undetermined =
           isRolledBack && tracker.hasPrewriteInDoubt()
-              ? unknownIfBelowSafePoint(started.snapshot(), deadline)
+              ? undeterminedIfBelowSafePoint(started.snapshot(), deadline)
               : null;
-      return unknown != null
-          ? unknown
+      return undetermined != null
+          ? undetermined
           : new CommitAttempt(outcome, isRolledBack && isConflict, tracker.failure());
     } finally {
       started.heartbeater().stop();
     }
   }
 
-  /// Whether it is small enough to prewrite on the thread that delivers timestamps to all callers.
-  private boolean isSmall() {
-    return !writeBuffer.isEmpty()
-        && writeBuffer.size() <= INLINE_PREWRITE_KEYS_MAX
-        && writeBuffer.values().stream().mapToLong(Mutation::getSerializedSize).sum()
-            <= INLINE_PREWRITE_BYTES_MAX;
-  }
-
-  private Committer committer(StartedState started, boolean startedAtCommit) {
-    return new Committer(
-        sender, resolver, config, started.heartbeater(), buildPlan(started, startedAtCommit));
-  }
-
   /// A store would report a commit whose response was lost, unless GC has removed it. Returns an
-  /// unknown outcome in that case, otherwise null.
-  private static @Nullable CommitAttempt unknownIfBelowSafePoint(
+  /// undetermined outcome in that case, otherwise null.
+  private static @Nullable CommitAttempt undeterminedIfBelowSafePoint(
       Snapshot startSnapshot, CallDeadline deadline) {
     try {
       startSnapshot.checkSafePoint(deadline);
@@ -516,39 +500,39 @@ public final class Transaction {
     }
   }
 
-  private CommitPlan buildPlan(StartedState started, boolean startedAtCommit) {
+  private Committer committer(StartedState started, boolean startedAtCommit) {
     var locks = started.locks();
     long startTs = started.snapshot().timestamp();
     var primary = locks.primary();
+    var mutations = writeBuffer;
+    var held = CommitPlan.Locks.NONE;
+    Set<ByteString> checkedByPrewrite = writeBuffer.keySet();
     if (primary == null) {
-      return new CommitPlan(
-          startTs,
-          startedAtCommit,
-          writeBuffer,
-          PrimaryKeys.choose(writeBuffer.keySet()),
-          CommitPlan.Locks.NONE,
-          validator(startTs, writeBuffer.keySet()),
-          lockWaits,
-          this::isHot);
+      primary = PrimaryKeys.choose(writeBuffer.keySet());
+    } else {
+      mutations = new TreeMap<>(writeBuffer);
+      // Keys that were only locked stay locked until the commit.
+      for (var key : locks.held()) {
+        mutations.computeIfAbsent(key, Transaction::lockOnly);
+      }
+      mutations.computeIfAbsent(primary, Transaction::lockOnly);
+      held = locks.forCommit();
+      // A key may have changed between its read and an explicit lock, which the prewrite does not
+      // check.
+      checkedByPrewrite = hasExplicitLocks ? Set.of() : mutations.keySet();
     }
-    var mutations = new TreeMap<>(writeBuffer);
-    // Keys that were only locked stay locked until the commit.
-    for (var key : locks.held()) {
-      mutations.computeIfAbsent(key, Transaction::lockOnly);
-    }
-    mutations.computeIfAbsent(primary, Transaction::lockOnly);
-    // A key may have changed between its read and an explicit lock, which the prewrite does not
-    // check.
-    var validator = validator(startTs, hasExplicitLocks ? Set.of() : mutations.keySet());
-    return new CommitPlan(
-        startTs,
-        startedAtCommit,
-        mutations,
-        primary,
-        locks.forCommit(),
-        validator,
-        lockWaits,
-        this::isHot);
+    var plan =
+        new CommitPlan(
+            startTs,
+            startedAtCommit,
+            mutations,
+            primary,
+            held,
+            validator(startTs, checkedByPrewrite),
+            lockWaits,
+            this::isHot,
+            CommitPlan.needsSeveralPrewrites(mutations, primary));
+    return new Committer(sender, resolver, config, started.heartbeater(), plan);
   }
 
   private boolean isHot(ByteString key) {
