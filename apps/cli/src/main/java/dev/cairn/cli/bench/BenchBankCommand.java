@@ -5,9 +5,6 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.client.internal.DefaultKeyspace;
-import dev.cairn.client.internal.RemoteTxnCluster;
-import dev.cairn.client.txn.TxnConfig;
 import dev.cairn.tools.bench.BankBenchmark;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -74,14 +71,10 @@ public final class BenchBankCommand extends CliCommand {
           ErrorCode.CONFIG_INVALID, "--callers must be at least 1 and --accounts at least 2");
     }
     var time = BenchOptions.duration(duration);
-    var config = TxnConfig.DEFAULT.withTimeout(flags.timeout());
-    try (var cluster = flags.connectForLoad();
-        var transport = new RemoteTxnCluster(cluster)) {
-      var codec = DefaultKeyspace.of(cluster).txn();
-      var client = RemoteTxnCluster.client(transport, codec, config);
+    try (var client = flags.clientBuilderForLoad().connect()) {
       var kind = new BankBenchmark.Transfers(lock, serializable, extraRead);
-      var benchmark = new BankBenchmark(client, callers, accounts, kind, this::note, quiet);
-      return benchmark.run(codec, time, this::say) ? Exit.OK : Exit.FAILED;
+      var benchmark = new BankBenchmark(client.txn(), callers, accounts, kind, this::note, quiet);
+      return benchmark.run(time, this::say) ? Exit.OK : Exit.FAILED;
     }
   }
 }

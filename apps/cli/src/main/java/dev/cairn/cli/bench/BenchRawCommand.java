@@ -249,10 +249,9 @@ public final class BenchRawCommand extends CliCommand {
     if (rate != null) {
       throw new CairnException(ErrorCode.CONFIG_INVALID, "--fill cannot be combined with --rate");
     }
-    try (var cluster = flags.connect(clientThreads)) {
-      var result = BatchPutFill.run(cluster, workload, batchPairs, callers);
-      say(json ? result.json().toString() : result.line());
-    }
+    var client = flags.clientBuilder().ioThreads(clientThreads);
+    var result = BatchPutFill.run(client, workload, batchPairs, callers);
+    say(json ? result.json().toString() : result.line());
     return Exit.OK;
   }
 

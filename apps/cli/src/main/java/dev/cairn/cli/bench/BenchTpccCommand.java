@@ -6,10 +6,8 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.client.internal.RemoteTxnCluster;
-import dev.cairn.client.routing.KeyCodec;
-import dev.cairn.client.txn.TxnClient;
-import dev.cairn.client.txn.TxnConfig;
+import dev.cairn.client.ApiVersion;
+import dev.cairn.client.Transactions;
 import dev.cairn.tools.bench.TpccRun;
 import dev.cairn.tools.bench.tpcc.Terminal;
 import dev.cairn.tools.bench.tpcc.TpccConsistencyCheck;
@@ -98,21 +96,16 @@ public final class BenchTpccCommand extends CliCommand {
           ErrorCode.CONFIG_INVALID, "--prepare-only and --no-prepare cannot be combined");
     }
     var time = BenchOptions.duration(duration);
-    try (var cluster = flags.connectForLoad();
-        var transport = new RemoteTxnCluster(cluster)) {
-      // Its keys have no keyspace. A store of API V2 takes them only if they name their cluster.
-      var codec =
-          KeyCodec.TXN.inCluster(cluster.awaitPd(cluster.pd().clusterId(), flags.timeout()));
-      var client =
-          RemoteTxnCluster.client(transport, codec, TxnConfig.DEFAULT.withTimeout(flags.timeout()));
+    // Its keys have no keyspace.
+    try (var client = flags.clientBuilderForLoad().apiVersion(ApiVersion.V1).connect()) {
       if (!noPrepare) {
-        prepare(client);
+        prepare(client.txn());
       }
-      return prepareOnly ? Exit.OK : measure(client, time);
+      return prepareOnly ? Exit.OK : measure(client.txn(), time);
     }
   }
 
-  private void prepare(TxnClient client) {
+  private void prepare(Transactions client) {
     var population = new TpccLoader(client, warehouses);
     long startNanos = System.nanoTime();
     runWithProgress(population::rows, () -> population.load(Math.max(threads, LOAD_THREADS_MIN)));
@@ -144,7 +137,7 @@ public final class BenchTpccCommand extends CliCommand {
     }
   }
 
-  private int measure(TxnClient client, Duration time) throws InterruptedException {
+  private int measure(Transactions client, Duration time) throws InterruptedException {
     int warehouseCount = TpccLoader.warehouses(client);
     if (warehouseCount == 0) {
       throw new CairnException(
@@ -170,7 +163,7 @@ public final class BenchTpccCommand extends CliCommand {
     return violations.isEmpty() && run.tpmC() > 0 ? Exit.OK : Exit.FAILED;
   }
 
-  private List<Terminal> terminals(TxnClient client, int warehouseCount) {
+  private List<Terminal> terminals(Transactions client, int warehouseCount) {
     var random = new SplittableRandom();
     return IntStream.range(0, threads)
         .mapToObj(i ->

@@ -6,10 +6,6 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.client.internal.DefaultKeyspace;
-import dev.cairn.client.internal.RemoteTxnCluster;
-import dev.cairn.client.internal.raw.RawKvClient;
-import dev.cairn.client.txn.TxnConfig;
 import dev.cairn.tools.bench.TxnBenchmark;
 import java.util.ArrayList;
 import java.util.List;
@@ -100,15 +96,8 @@ public final class BenchTxnCommand extends CliCommand {
     var times =
         BenchOptions.valid(
             () -> new TxnBenchmark.Times(DurationText.parse(warmUp), DurationText.parse(duration)));
-    try (var cluster = flags.connectForLoad();
-        var transport = new RemoteTxnCluster(cluster)) {
-      var keyspace = DefaultKeyspace.of(cluster);
-      var client =
-          RemoteTxnCluster.client(
-              transport, keyspace.txn(), TxnConfig.DEFAULT.withTimeout(flags.timeout()));
-      var raw = RawKvClient.retryingWrites(cluster, keyspace.raw(), flags.timeout());
-      new TxnBenchmark(kinds, callers, keys, valueSize, this::note, this::say)
-          .run(cluster, new TxnBenchmark.Clients(keyspace, raw, client), times);
+    try (var client = flags.clientBuilderForLoad().connect()) {
+      new TxnBenchmark(kinds, callers, keys, valueSize, this::note, this::say).run(client, times);
       return Exit.OK;
     }
   }

@@ -1,12 +1,9 @@
 package dev.cairn.cli.playground;
 
-import com.google.protobuf.ByteString;
 import dev.cairn.cli.server.NativeLibraries;
-import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.client.internal.raw.RawKvClient;
+import dev.cairn.client.CairnClient;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 
 /// The short workload of `--rehearse`, which loads the classes for an AOT cache without method
 /// profiles, as the integration tests use. The launcher's cache comes from `cli.aot`.
@@ -19,12 +16,11 @@ final class AotTrainingRun {
   /// Runs the workload and unpacks the native libraries into `libraries`.
   static void run(String pdAddress, Path libraries) {
     NativeLibraries.unpack(libraries);
-    try (var cluster = ClusterConnection.connect(List.of(pdAddress), TIMEOUT, 1)) {
-      var client = new RawKvClient(cluster, TIMEOUT);
+    try (var client = CairnClient.builder(pdAddress).connectTimeout(TIMEOUT).connect()) {
       for (int i = 0; i < PAIRS; i++) {
-        var key = ByteString.copyFromUtf8("key" + i);
-        client.put(key, key);
-        var _ = client.get(key);
+        var key = "key" + i;
+        client.raw().put(key, key);
+        var _ = client.raw().get(key);
       }
     }
   }

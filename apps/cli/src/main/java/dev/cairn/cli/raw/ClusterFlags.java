@@ -91,7 +91,16 @@ public final class ClusterFlags {
 
   /// Connects for a benchmark: half of the processors run event loops, and the rest generate load.
   public ClusterConnection connectForLoad() {
-    return connect(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
+    return connect(loadThreads());
+  }
+
+  /// Like [#clientBuilder], with the threads of [#connectForLoad].
+  public CairnClientBuilder clientBuilderForLoad() {
+    return clientBuilder().ioThreads(loadThreads());
+  }
+
+  private static int loadThreads() {
+    return Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
   }
 
   /// The cluster, for a benchmark that opens its own connections.

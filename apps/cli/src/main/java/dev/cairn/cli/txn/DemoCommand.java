@@ -6,10 +6,9 @@ import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
-import dev.cairn.client.internal.DefaultKeyspace;
-import dev.cairn.client.internal.RemoteTxnCluster;
 import dev.cairn.client.txn.CommitOutcome;
 import dev.cairn.client.txn.Transaction;
+import dev.cairn.client.txn.TxnClient;
 import dev.cairn.client.txn.TxnConfig;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,19 +31,19 @@ final class DemoCommand extends CliCommand {
   public Integer call() {
     // Force two-phase commit, which the demo shows, although 1PC would do.
     var config = TxnConfig.DEFAULT.withTimeout(flags.timeout()).withTwoPhaseCommit();
-    try (var cluster = flags.connect(1);
-        var transport = new RemoteTxnCluster(cluster)) {
-      var codec = DefaultKeyspace.of(cluster).txn();
+    try (var connected = flags.clientBuilder().connect()) {
+      var context = connected.txn().context();
+      var codec = context.codec();
       var aliceKey = codec.toWire(ALICE);
       var bobKey = codec.toWire(BOB);
-      var client =
-          RemoteTxnCluster.client(new NarratedCluster(transport, codec, console()), codec, config);
+      var narrated = new NarratedCluster(context.cluster(), codec, console());
+      var client = new TxnClient(narrated, context.router(), codec, config);
 
       say("1. Alice and Bob start with " + INITIAL_BALANCE + " each.");
       var setup = client.begin();
       put(setup, aliceKey, INITIAL_BALANCE);
       put(setup, bobKey, INITIAL_BALANCE);
-      expectCommitted(setup.commit());
+      var _ = setup.commitOrThrow();
 
       say("2. A transaction reads Alice's balance. It sees a snapshot as of its start timestamp.");
       var transfer = client.begin();
@@ -59,7 +58,7 @@ final class DemoCommand extends CliCommand {
       put(transfer, bobKey, bob + AMOUNT);
       say("   The writes are buffered in the client, so no other transaction sees them yet.");
       say("5. It commits: prewrite locks all keys, then committing the primary key decides.");
-      expectCommitted(transfer.commit());
+      var _ = transfer.commitOrThrow();
 
       say("6. The second transaction read " + seen + " as Alice's balance and tries to spend it.");
       put(other, aliceKey, seen - INITIAL_BALANCE);
@@ -72,17 +71,6 @@ final class DemoCommand extends CliCommand {
       var end = client.begin();
       say("   Alice %d, Bob %d".formatted(get(end, aliceKey), get(end, bobKey)));
       return Exit.OK;
-    }
-  }
-
-  private static void expectCommitted(CommitOutcome outcome) {
-    switch (outcome) {
-      case CommitOutcome.Committed _ -> {}
-      case CommitOutcome.RolledBack(var reason) ->
-          throw new CairnException(ErrorCode.REQUEST_FAILED, "transaction rolled back: " + reason);
-      case CommitOutcome.Undetermined(var reason) ->
-          throw new CairnException(
-              ErrorCode.REQUEST_FAILED, "transaction outcome unknown: " + reason);
     }
   }
 

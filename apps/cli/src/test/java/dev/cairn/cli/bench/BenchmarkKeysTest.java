@@ -24,7 +24,7 @@ final class BenchmarkKeysTest {
     client.txn().execute(txn -> txn.put("bench0", "of the user"));
     long before = client.txn().timestamp();
 
-    BenchmarkKeys.delete(client.txn().context().client(), ByteString.copyFromUtf8("bench/"));
+    BenchmarkKeys.delete(client.txn(), ByteString.copyFromUtf8("bench/").toByteArray());
 
     assertThat(client.txn().snapshot().scan(Range.all()))
         .map(KeyValue::keyString)

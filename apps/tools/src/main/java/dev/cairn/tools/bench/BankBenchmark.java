@@ -3,8 +3,7 @@ package dev.cairn.tools.bench;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.client.routing.KeyCodec;
-import dev.cairn.client.txn.TxnClient;
+import dev.cairn.client.Transactions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -15,7 +14,7 @@ import java.util.function.Consumer;
 
 /// Runs concurrent transfers between accounts and checks that the total balance never changes.
 public final class BankBenchmark {
-  private final TxnClient client;
+  private final Transactions client;
   private final int callers;
   private final int accounts;
   private final Transfers kind;
@@ -32,7 +31,7 @@ public final class BankBenchmark {
   ///
   /// @param quiet whether to omit the progress line of each second
   public BankBenchmark(
-      TxnClient client,
+      Transactions client,
       int callers,
       int accounts,
       Transfers kind,
@@ -48,11 +47,10 @@ public final class BankBenchmark {
 
   /// Runs for `time` and writes the results to `report`. Returns whether the total was always
   /// right. Throws [CairnException] if no transfer committed.
-  public boolean run(KeyCodec codec, Duration time, Consumer<String> report)
-      throws InterruptedException {
+  public boolean run(Duration time, Consumer<String> report) throws InterruptedException {
     // The timestamp makes the keys unique to this run.
-    var prefix = ByteString.copyFromUtf8("bench-bank/%d/".formatted(client.now()));
-    var load = new BankWorkload(client, codec.toWire(prefix), accounts, kind);
+    var prefix = ByteString.copyFromUtf8("bench-bank/%d/".formatted(client.timestamp()));
+    var load = new BankWorkload(client, prefix, accounts, kind);
     load.createAccounts();
     progress.accept("created %d accounts".formatted(accounts));
     var run = new Run(load);

@@ -3,6 +3,7 @@ package dev.cairn.tools.bench;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.client.Transactions;
 import dev.cairn.client.txn.CommitOutcome;
 import dev.cairn.client.txn.LockOutcome;
 import dev.cairn.client.txn.Snapshot;
@@ -10,7 +11,7 @@ import dev.cairn.client.txn.Transaction;
 import dev.cairn.client.txn.TxnClient;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /// A set of accounts and transfers between them. Thread-safe.
 final class BankWorkload {
@@ -35,11 +36,11 @@ final class BankWorkload {
   }
 
   /// @param prefix a key prefix that nothing else uses
-
   BankWorkload(
-      TxnClient client, ByteString prefix, int accounts, BankBenchmark.Transfers transfers) {
-    this.client = client;
-    this.prefix = prefix;
+      Transactions client, ByteString prefix, int accounts, BankBenchmark.Transfers transfers) {
+    // The public API cannot lock several keys in one request and read others without a lock.
+    this.client = client.context().client();
+    this.prefix = client.context().codec().toWire(prefix);
     this.accounts = accounts;
     this.transfers = transfers;
   }
@@ -56,33 +57,13 @@ final class BankWorkload {
     forEachAccount(Transaction::delete);
   }
 
-  private interface Change {
-    void apply(Transaction transaction, ByteString account);
-  }
-
-  private void forEachAccount(Change change) {
+  private void forEachAccount(BiConsumer<Transaction, ByteString> change) {
     for (int from = 0; from < accounts; from += BATCH_ACCOUNTS) {
-      int first = from;
-      int end = Math.min(accounts, from + BATCH_ACCOUNTS);
-      commit(transaction -> {
-        for (int number = first; number < end; number++) {
-          change.apply(transaction, account(number));
-        }
-      });
-    }
-  }
-
-  private void commit(Consumer<Transaction> work) {
-    var transaction = client.begin();
-    work.accept(transaction);
-    switch (transaction.commit()) {
-      case CommitOutcome.Committed _ -> {}
-      case CommitOutcome.RolledBack(var reason) ->
-          throw new CairnException(
-              ErrorCode.REQUEST_FAILED, "cannot write the accounts: " + reason);
-      case CommitOutcome.Undetermined(var reason) ->
-          throw new CairnException(
-              ErrorCode.REQUEST_FAILED, "cannot tell whether the accounts were written: " + reason);
+      var transaction = client.begin();
+      for (int number = from; number < Math.min(accounts, from + BATCH_ACCOUNTS); number++) {
+        change.accept(transaction, account(number));
+      }
+      var _ = transaction.commitOrThrow();
     }
   }
 

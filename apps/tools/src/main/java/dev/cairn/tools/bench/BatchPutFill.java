@@ -2,17 +2,15 @@ package dev.cairn.tools.bench;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.protobuf.ByteString;
-import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.client.internal.DefaultKeyspace;
-import dev.cairn.client.internal.raw.RawKvClient;
-import dev.cairn.client.routing.KeyCodec;
+import dev.cairn.client.CairnClientBuilder;
+import dev.cairn.client.KeyValue;
+import dev.cairn.client.RawKv;
 import dev.cairn.tools.check.ParallelRunner;
+import dev.cairn.tools.io.WriteRetries;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Locale;
 import java.util.concurrent.ThreadLocalRandom;
-import kvproto.kvrpcpb.KvPair;
 
 /// Writes every key of a workload once, by batch puts, with incompressible values.
 public final class BatchPutFill {
@@ -44,40 +42,30 @@ public final class BatchPutFill {
 
   /// Each caller writes its own range of the keys, in order.
   public static Result run(
-      ClusterConnection cluster, RawWorkloadSpec workload, int batchPairs, int callers) {
-    // A wrong address fails here instead of being retried.
-    var codec = DefaultKeyspace.of(cluster).raw();
-    var client = RawKvClient.retryingWrites(cluster, codec, BATCH_TIMEOUT);
-    var tasks = new ArrayList<Runnable>();
-    for (long caller = 0; caller < callers; caller++) {
-      int first = (int) (workload.keys() * caller / callers);
-      int end = (int) (workload.keys() * (caller + 1) / callers);
-      tasks.add(() -> write(client, codec, workload, first, end, batchPairs));
+      CairnClientBuilder builder, RawWorkloadSpec workload, int batchPairs, int callers) {
+    try (var client = builder.timeout(BATCH_TIMEOUT).connect()) {
+      var tasks = new ArrayList<Runnable>();
+      for (long caller = 0; caller < callers; caller++) {
+        int first = (int) (workload.keys() * caller / callers);
+        int end = (int) (workload.keys() * (caller + 1) / callers);
+        tasks.add(() -> write(client.raw(), workload, first, end, batchPairs));
+      }
+      long startNanos = System.nanoTime();
+      ParallelRunner.run(tasks, callers);
+      long bytes = workload.keys() * ((long) workload.keySize() + workload.valueSize());
+      return new Result(workload.keys(), bytes, (System.nanoTime() - startNanos) / 1e9);
     }
-    long startNanos = System.nanoTime();
-    ParallelRunner.run(tasks, callers);
-    long bytes = workload.keys() * ((long) workload.keySize() + workload.valueSize());
-    return new Result(workload.keys(), bytes, (System.nanoTime() - startNanos) / 1e9);
   }
 
   private static void write(
-      RawKvClient client,
-      KeyCodec codec,
-      RawWorkloadSpec workload,
-      int first,
-      int end,
-      int batchPairs) {
+      RawKv client, RawWorkloadSpec workload, int first, int end, int batchPairs) {
     var value = new byte[workload.valueSize()];
-    var batch = new ArrayList<KvPair>();
+    var batch = new ArrayList<KeyValue>();
     for (int number = first; number < end; number++) {
       ThreadLocalRandom.current().nextBytes(value);
-      batch.add(
-          KvPair.newBuilder()
-              .setKey(codec.toWire(ByteString.copyFrom(workload.key(number))))
-              .setValue(ByteString.copyFrom(value))
-              .build());
+      batch.add(KeyValue.of(workload.key(number), value));
       if (batch.size() == batchPairs || number == end - 1) {
-        client.batchPut(batch);
+        WriteRetries.run(BATCH_TIMEOUT, () -> client.batchPut(batch));
         batch.clear();
       }
     }

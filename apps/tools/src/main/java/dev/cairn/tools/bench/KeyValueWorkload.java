@@ -2,20 +2,22 @@ package dev.cairn.tools.bench;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
-import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.base.bytes.RegionBounds;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.client.CairnClient;
+import dev.cairn.client.KvTransaction;
+import dev.cairn.client.Range;
+import dev.cairn.client.RawKv;
+import dev.cairn.client.Transactions;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.internal.DefaultKeyspace;
-import dev.cairn.client.internal.raw.RawKvClient;
+import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.PrefixRange;
-import dev.cairn.client.txn.CommitOutcome;
-import dev.cairn.client.txn.Transaction;
-import dev.cairn.client.txn.TxnClient;
 import dev.cairn.rpc.placement.PdClient;
 import dev.cairn.tools.bench.keys.BenchmarkKeys;
 import dev.cairn.tools.check.ParallelRunner;
+import dev.cairn.tools.io.WriteRetries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -38,67 +40,67 @@ final class KeyValueWorkload {
   /// point.
   private static final int READS_PER_TRANSACTION = 100;
 
-  private final DefaultKeyspace keyspace;
-  private final RawKvClient raw;
-  private final TxnClient txn;
+  private final ClusterConnection cluster;
+  private final RawKv raw;
+  private final Transactions txn;
   private final ByteString rawPrefix;
   private final ByteString nearPrefix;
   private final ByteString farPrefix;
   private final int parts;
   private final int versions;
   private final int keys;
-  private final ByteString value;
+  private final byte[] value;
 
   /// @param name distinguishes these keys from those of other workloads
   /// @param parts the number of Regions, with scattered leaders, for the raw prefix and for the
   ///   near prefix
   /// @param versions the initial number of versions of each near key
   KeyValueWorkload(
-      TxnBenchmark.Clients clients, String name, int parts, int versions, int keys, int valueSize) {
-    this.keyspace = clients.keyspace();
-    this.raw = clients.raw();
-    this.txn = clients.txn();
+      CairnClient client, String name, int parts, int versions, int keys, int valueSize) {
+    this.cluster = client.connection();
+    this.raw = client.raw();
+    this.txn = client.txn();
     this.parts = parts;
     // Equal lengths, so that key size does not skew the comparison.
-    this.rawPrefix = keyspace.raw().toWire(RAW).concat(ByteString.copyFromUtf8(name + "1/"));
-    this.nearPrefix = keyspace.txn().toWire(TXN).concat(ByteString.copyFromUtf8(name + "1/"));
-    this.farPrefix = keyspace.txn().toWire(TXN).concat(ByteString.copyFromUtf8(name + "2/"));
+    this.rawPrefix = RAW.concat(ByteString.copyFromUtf8(name + "1/"));
+    this.nearPrefix = TXN.concat(ByteString.copyFromUtf8(name + "1/"));
+    this.farPrefix = TXN.concat(ByteString.copyFromUtf8(name + "2/"));
     this.versions = versions;
     this.keys = keys;
-    byte[] bytes = new byte[valueSize];
-    ThreadLocalRandom.current().nextBytes(bytes);
-    this.value = ByteString.copyFrom(bytes);
+    this.value = new byte[valueSize];
+    ThreadLocalRandom.current().nextBytes(value);
   }
 
   /// Splits so that each prefix has its own Regions.
-  void splitRegions(ClusterConnection cluster) {
+  void splitRegions() {
+    var keyspace = DefaultKeyspace.of(cluster);
     if (!keyspace.isApiV2()) {
       // Encoded bounds around all raw keys of the benchmark, so that other Regions stay decodable.
       var guards = RegionBounds.guards(Key.of(rawPrefix.toByteArray()));
-      split(cluster, guards.stream().map(key -> ByteString.copyFrom(key.bytes())).toList(), false);
+      split(guards.stream().map(key -> ByteString.copyFrom(key.bytes())).toList(), false);
     }
     split(
-        cluster,
         List.of(
-            storedRaw(rawPrefix),
-            storedRaw(PrefixRange.end(rawPrefix)),
-            stored(nearPrefix),
-            stored(farPrefix)),
+            stored(keyspace.raw(), rawPrefix),
+            stored(keyspace.raw(), PrefixRange.end(rawPrefix)),
+            stored(keyspace.txn(), nearPrefix),
+            stored(keyspace.txn(), farPrefix)),
         false);
     if (parts > 1) {
       // Scatter separately: Regions scattered together are balanced only as a group.
-      split(cluster, startKeys(rawPrefix).stream().map(this::storedRaw).toList(), true);
-      split(cluster, startKeys(nearPrefix).stream().map(KeyValueWorkload::stored).toList(), true);
+      split(startKeys(keyspace.raw(), rawPrefix), true);
+      split(startKeys(keyspace.txn(), nearPrefix), true);
     }
   }
 
-  private List<ByteString> startKeys(ByteString prefix) {
+  private List<ByteString> startKeys(KeyCodec codec, ByteString prefix) {
     return IntStream.range(0, parts)
         .mapToObj(part -> part == 0 ? prefix : key(prefix, (int) ((long) keys * part / parts)))
+        .map(key -> stored(codec, key))
         .toList();
   }
 
-  private static void split(ClusterConnection cluster, List<ByteString> bounds, boolean scatter) {
+  private void split(List<ByteString> bounds, boolean scatter) {
     if (PdClient.await(cluster.pd().splitRegions(bounds, SPLIT_RETRIES, scatter)) < 100) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,
@@ -106,20 +108,16 @@ final class KeyValueWorkload {
     }
   }
 
-  private ByteString storedRaw(ByteString key) {
-    return keyspace.isApiV2() ? stored(key) : key;
-  }
-
-  private static ByteString stored(ByteString key) {
-    return ByteString.copyFrom(MemComparable.encode(key.toByteArray()));
+  private static ByteString stored(KeyCodec codec, ByteString key) {
+    return ByteString.copyFrom(codec.toStored(codec.toWire(key)).bytes());
   }
 
   private ByteString key(ByteString prefix, int number) {
     return prefix.concat(ByteString.copyFromUtf8("%08d".formatted(number)));
   }
 
-  private ByteString randomKey(ByteString prefix) {
-    return key(prefix, ThreadLocalRandom.current().nextInt(keys));
+  private byte[] randomKey(ByteString prefix) {
+    return key(prefix, ThreadLocalRandom.current().nextInt(keys)).toByteArray();
   }
 
   /// Writes every key once, and each near key `versions` times.
@@ -135,7 +133,7 @@ final class KeyValueWorkload {
 
   private void fill(int first, int end) {
     for (int number = first; number < end; number++) {
-      raw.put(key(rawPrefix, number), value);
+      putRaw(key(rawPrefix, number).toByteArray());
     }
     for (int version = 0; version < versions; version++) {
       fill(nearPrefix, first, end);
@@ -146,31 +144,29 @@ final class KeyValueWorkload {
   private void fill(ByteString prefix, int first, int end) {
     var transaction = txn.begin();
     for (int number = first; number < end; number++) {
-      transaction.put(key(prefix, number), value);
+      transaction.put(key(prefix, number).toByteArray(), value);
     }
-    commit(transaction);
-  }
-
-  private static void commit(Transaction transaction) {
-    if (!(transaction.commit() instanceof CommitOutcome.Committed)) {
-      throw new CairnException(ErrorCode.REQUEST_FAILED, "a transaction was not committed");
-    }
+    transaction.commit();
   }
 
   /// Deletes the transactional keys of all workloads.
-  static void clear(TxnBenchmark.Clients clients) {
-    BenchmarkKeys.delete(clients.txn(), clients.keyspace().txn().toWire(TXN));
+  static void clear(CairnClient client) {
+    BenchmarkKeys.delete(client.txn(), TXN.toByteArray());
   }
 
   void putRaw() {
-    raw.put(randomKey(rawPrefix), value);
+    putRaw(randomKey(rawPrefix));
+  }
+
+  private void putRaw(byte[] key) {
+    WriteRetries.run(cluster.timeout(), () -> raw.put(key, value));
   }
 
   /// Commits one key, with 1PC.
   void putInTransaction() {
     var transaction = txn.begin();
     transaction.put(randomKey(nearPrefix), value);
-    commit(transaction);
+    transaction.commit();
   }
 
   /// Commits one key in each of two Regions and returns the nanoseconds of the commit alone.
@@ -179,7 +175,7 @@ final class KeyValueWorkload {
     transaction.put(randomKey(nearPrefix), value);
     transaction.put(randomKey(farPrefix), value);
     long startNanos = System.nanoTime();
-    commit(transaction);
+    transaction.commit();
     return System.nanoTime() - startNanos;
   }
 
@@ -190,7 +186,7 @@ final class KeyValueWorkload {
   /// A task that reads one key per run, reusing transactions. Not thread-safe.
   Runnable reader() {
     return new Runnable() {
-      private Transaction transaction = txn.begin();
+      private KvTransaction transaction = txn.begin();
       private int read;
 
       @Override
@@ -205,7 +201,9 @@ final class KeyValueWorkload {
 
   /// Scans all far keys.
   void scan() {
-    expectFound(txn.begin().scan(farPrefix, PrefixRange.end(farPrefix), keys).size() == keys);
+    expectFound(
+        txn.begin().scan(Range.prefix(farPrefix.toByteArray())).limit(keys).toList().size()
+            == keys);
   }
 
   private static void expectFound(boolean found) {

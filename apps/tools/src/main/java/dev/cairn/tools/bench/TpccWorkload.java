@@ -2,31 +2,26 @@ package dev.cairn.tools.bench;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.MemComparable;
-import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.client.internal.RemoteTxnCluster;
-import dev.cairn.client.txn.TxnClient;
-import dev.cairn.client.txn.TxnConfig;
+import dev.cairn.client.CairnClient;
 import dev.cairn.tools.bench.tpcc.Terminal;
 import dev.cairn.tools.bench.tpcc.TpccConsistencyCheck;
 import dev.cairn.tools.bench.tpcc.TpccLoader;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.function.Supplier;
 
 /// TPC-C on one warehouse, checked by the specification's consistency conditions.
 public final class TpccWorkload implements CheckedWorkload {
   private static final int TERMINALS = 16;
 
-  private final RemoteTxnCluster transport;
-  private final TxnClient client;
+  private final Supplier<CairnClient> client;
   private final TpccRun run = new TpccRun();
   private final List<Thread> threads = new ArrayList<>();
 
-  /// @param timeout how long a request is retried
-  public TpccWorkload(ClusterConnection cluster, Duration timeout) {
-    this.transport = new RemoteTxnCluster(cluster);
-    this.client = RemoteTxnCluster.client(transport, TxnConfig.DEFAULT.withTimeout(timeout));
+  /// @param client of API V1; available once the cluster has started
+  public TpccWorkload(Supplier<CairnClient> client) {
+    this.client = client;
   }
 
   @Override
@@ -43,10 +38,10 @@ public final class TpccWorkload implements CheckedWorkload {
 
   @Override
   public void start() {
-    new TpccLoader(client, 1).load(TERMINALS);
+    new TpccLoader(client.get().txn(), 1).load(TERMINALS);
     var random = new SplittableRandom();
     for (int i = 0; i < TERMINALS; i++) {
-      var terminal = new Terminal(client, true, random.split(), 1, 1);
+      var terminal = new Terminal(client.get().txn(), true, random.split(), 1, 1);
       threads.add(Thread.ofVirtual().start(() -> run.work(terminal)));
     }
   }
@@ -63,7 +58,7 @@ public final class TpccWorkload implements CheckedWorkload {
       thread.join();
     }
     var problems = new ArrayList<String>();
-    TpccConsistencyCheck.run(client, 1, TERMINALS)
+    TpccConsistencyCheck.run(client.get().txn(), 1, TERMINALS)
         .forEach((condition, detail) -> problems.add("inconsistent: " + condition + ": " + detail));
     var loss = run.dataLoss();
     if (loss != null) {
@@ -78,6 +73,5 @@ public final class TpccWorkload implements CheckedWorkload {
   @Override
   public void close() {
     run.stop();
-    transport.close();
   }
 }

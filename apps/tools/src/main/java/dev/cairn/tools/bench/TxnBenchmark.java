@@ -1,10 +1,7 @@
 package dev.cairn.tools.bench;
 
 import dev.cairn.base.error.CairnException;
-import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.client.internal.DefaultKeyspace;
-import dev.cairn.client.internal.raw.RawKvClient;
-import dev.cairn.client.txn.TxnClient;
+import dev.cairn.client.CairnClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,21 +65,20 @@ public final class TxnBenchmark {
   }
 
   /// Loads the keys, runs the comparisons and reports the results.
-  public void run(ClusterConnection cluster, Clients clients, Times times)
-      throws InterruptedException {
-    KeyValueWorkload.clear(clients);
+  public void run(CairnClient client, Times times) throws InterruptedException {
+    KeyValueWorkload.clear(client);
     // Reads run last, on their own keys: load-based splits would leave the two sides with different
     // numbers of Regions.
-    var written = new KeyValueWorkload(clients, "put", 1, 1, keys, valueSize);
-    var read = new KeyValueWorkload(clients, "get", READ_REGIONS, VERSIONS, keys, valueSize);
+    var written = new KeyValueWorkload(client, "put", 1, 1, keys, valueSize);
+    var read = new KeyValueWorkload(client, "get", READ_REGIONS, VERSIONS, keys, valueSize);
     var completed = new ArrayList<Comparison>();
-    completed.addAll(runSelected(cluster, written, writes(written), times));
-    completed.addAll(runSelected(cluster, read, reads(read), times));
+    completed.addAll(runSelected(written, writes(written), times));
+    completed.addAll(runSelected(read, reads(read), times));
     OperationStats.table(
             completed.stream().flatMap(entry -> entry.sides.stream()).map(Side::stats).toList())
         .forEach(report);
     completed.forEach(entry -> printResult(entry.label, entry.result.getAsDouble(), entry.target));
-    KeyValueWorkload.clear(clients);
+    KeyValueWorkload.clear(client);
     completed.stream()
         .flatMap(entry -> entry.sides.stream())
         .forEach(side -> OperationStats.requireSuccess(List.of(side.stats())));
@@ -101,15 +97,12 @@ public final class TxnBenchmark {
       DoubleSupplier result,
       String target) {}
 
-  /// The clients of the two sides, which take the wire keys of `keyspace`.
-  public record Clients(DefaultKeyspace keyspace, RawKvClient raw, TxnClient txn) {}
-
   /// How long each side warms up and is measured.
   public record Times(Duration warmUp, Duration measured) {}
 
   /// Runs the selected comparisons among `comparisons` and returns them.
   private List<Comparison> runSelected(
-      ClusterConnection cluster, KeyValueWorkload load, List<Comparison> comparisons, Times times)
+      KeyValueWorkload load, List<Comparison> comparisons, Times times)
       throws InterruptedException {
     var selected =
         comparisons.stream()
@@ -117,7 +110,7 @@ public final class TxnBenchmark {
             .toList();
     if (!selected.isEmpty()) {
       progress.accept("writing %,d raw and transactional keys".formatted(keys));
-      load.splitRegions(cluster);
+      load.splitRegions();
       load.fill();
     }
     for (var comparison : selected) {

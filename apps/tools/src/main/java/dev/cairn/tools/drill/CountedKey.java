@@ -1,7 +1,7 @@
 package dev.cairn.tools.drill;
 
-import com.google.protobuf.ByteString;
-import dev.cairn.client.internal.raw.RawKvClient;
+import dev.cairn.client.RawKv;
+import dev.cairn.tools.io.WriteRetries;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -10,35 +10,35 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Thread-safe, with one writer at a time.
 final class CountedKey {
-  private final ByteString key;
+  private final String key;
   private final AtomicLong lowerBound = new AtomicLong();
   private volatile long attempted;
 
   CountedKey(String key) {
-    this.key = ByteString.copyFromUtf8(key);
+    this.key = key;
   }
 
-  ByteString key() {
+  String key() {
     return key;
   }
 
   /// Writes the next number. If this throws, the write may still be applied, so do not write the
   /// key again.
-  void write(RawKvClient client) {
+  void write(RawKv client) {
     long next = attempted + 1;
     attempted = next;
-    client.put(key, ByteString.copyFromUtf8(Long.toString(next)));
+    WriteRetries.run(DrillWorkload.TIMEOUT, () -> client.put(key, Long.toString(next)));
     lowerBound.accumulateAndGet(next, Math::max);
   }
 
   /// Reads the key and returns a description of the violation, or null.
-  @Nullable String check(RawKvClient client) {
+  @Nullable String check(RawKv client) {
     long atLeast = lowerBound.get();
     var value = client.get(key);
-    long found = value.map(text -> Long.parseLong(text.toStringUtf8())).orElse(0L);
+    long found = value.map(Long::parseLong).orElse(0L);
     if (found < atLeast || found > attempted) {
       return "%s holds %s, but %d was acknowledged or read before"
-          .formatted(key.toStringUtf8(), found == 0 ? "nothing" : Long.toString(found), atLeast);
+          .formatted(key, found == 0 ? "nothing" : Long.toString(found), atLeast);
     }
     lowerBound.accumulateAndGet(found, Math::max);
     return null;

@@ -1,6 +1,7 @@
 package dev.cairn.tools.drill;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.client.CairnClient;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.rpc.placement.PdClient;
@@ -8,6 +9,7 @@ import dev.cairn.tools.io.TempDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,7 @@ final class DrillCluster implements AutoCloseable {
   private final ClusterHealthWaiter health;
   private final JsonHttpClient http = JsonHttpClient.local(DrillWorkload.TIMEOUT);
   private final AtomicBoolean stopped = new AtomicBoolean();
+  private volatile @Nullable CairnClient client;
 
   /// @param dataDir where to keep data and logs, null for a temporary directory
   /// @param preload see [DiskFault]
@@ -63,6 +66,11 @@ final class DrillCluster implements AutoCloseable {
       }
     }
     health.awaitHealthy(false);
+    client = DrillWorkload.connect(fleet.pdAddresses());
+  }
+
+  CairnClient client() {
+    return Objects.requireNonNull(client, "the cluster has not started");
   }
 
   ServerProcessGroup fleet() {
@@ -88,6 +96,9 @@ final class DrillCluster implements AutoCloseable {
 
   @Override
   public void close() {
+    if (client != null) {
+      client().close();
+    }
     http.close();
     connection.close();
     stop();

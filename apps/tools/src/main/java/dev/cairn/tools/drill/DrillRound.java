@@ -1,6 +1,6 @@
 package dev.cairn.tools.drill;
 
-import dev.cairn.client.internal.ClusterConnection;
+import dev.cairn.client.CairnClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,13 +13,13 @@ final class DrillRound {
 
   /// The settings shared by all rounds.
   ///
-  /// @param others the connection for everything but writes
+  /// @param others the client for everything but writes
   /// @param prefixes the key prefixes that clients write to
   /// @param within how long service may take to resume
   /// @param progress receives progress lines
   record RoundContext(
-      ClusterConnection writers,
-      ClusterConnection others,
+      CairnClient writers,
+      CairnClient others,
       List<String> prefixes,
       Duration within,
       Consumer<String> progress) {}
@@ -36,8 +36,9 @@ final class DrillRound {
   /// Runs the round; `name` must be unique.
   RoundResult run(String name, TargetCluster cluster) {
     try (var load =
-            new DrillWorkload(context.writers, context.others, context.prefixes, name, writes);
-        var timestampChecker = new TsoOrderChecker(context.others, timestamps)) {
+            new DrillWorkload(
+                context.writers.raw(), context.others.raw(), context.prefixes, name, writes);
+        var timestampChecker = new TsoOrderChecker(context.others.connection(), timestamps)) {
       awaitProgress("before the fault", STEADY_STATE_TIMEOUT);
       cluster.awaitHibernation();
       writes.reset();
@@ -45,8 +46,11 @@ final class DrillRound {
       var leaders = Duration.ZERO;
       String fault;
       try (var watch =
-          new LeaderWatcher(context.others, context.prefixes, writes, context.progress)) {
-        fault = cluster.injectFault(new FaultInjector(context.others, watch, context.progress));
+          new LeaderWatcher(
+              context.others.connection(), context.prefixes, writes, context.progress)) {
+        fault =
+            cluster.injectFault(
+                new FaultInjector(context.others.connection(), watch, context.progress));
         awaitProgress("after the fault", context.within);
         if (!ClusterHealthWaiter.await(context.within, watch.table()::isSettled)) {
           problems.add("PD did not learn of a new leader for every Region in time");

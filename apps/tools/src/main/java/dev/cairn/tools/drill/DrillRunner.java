@@ -1,6 +1,5 @@
 package dev.cairn.tools.drill;
 
-import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.rpc.tls.Tls;
 import dev.cairn.tools.bench.CheckedWorkload;
@@ -86,8 +85,8 @@ public final class DrillRunner {
     try (var own = new DrillCluster(launcher, kind, storeCount, dataDir, options.preload(), warn);
         CheckedWorkload workload =
             switch (options.workload()) {
-              case RAW -> new RawWorkload(own.connection(), regions);
-              case TPCC -> new TpccWorkload(own.connection(), DrillWorkload.TIMEOUT);
+              case RAW -> new RawWorkload(own::client, regions);
+              case TPCC -> new TpccWorkload(own::client);
             }) {
       own.start(workload.splitKeys(regions), progress);
       var result = new DiskDrill(kind, options, own, workload, progress).run(withinSeconds);
@@ -113,8 +112,8 @@ public final class DrillRunner {
       TargetCluster cluster) {
     var within = Duration.ofSeconds(withinSeconds);
     var results = new ArrayList<RoundResult>();
-    try (var writers = ClusterConnection.connect(endpoints, DrillWorkload.TIMEOUT, 1);
-        var others = ClusterConnection.connect(endpoints, DrillWorkload.TIMEOUT, 1)) {
+    try (var writers = DrillWorkload.connect(endpoints);
+        var others = DrillWorkload.connect(endpoints)) {
       var context = new DrillRound.RoundContext(writers, others, prefixes, within, progress);
       for (int n = 1; n <= repeat; n++) {
         progress.accept("");

@@ -2,9 +2,12 @@ package dev.cairn.tools.drill;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.client.internal.raw.RawKvClient;
+import dev.cairn.client.ApiVersion;
+import dev.cairn.client.CairnClient;
+import dev.cairn.client.RawKv;
+import dev.cairn.client.policy.CircuitBreakerPolicy;
 import dev.cairn.tools.io.ErrorLine;
+import dev.cairn.tools.io.WriteRetries;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,8 +31,8 @@ final class DrillWorkload implements AutoCloseable {
   private static final int READERS = 4;
   private static final int PROBLEMS_MAX = 20;
 
-  private final RawKvClient writing;
-  private final RawKvClient reading;
+  private final RawKv writing;
+  private final RawKv reading;
   private final String name;
   private final DowntimeTracker writes;
   private final List<CountedKey> keys = new CopyOnWriteArrayList<>();
@@ -41,18 +44,14 @@ final class DrillWorkload implements AutoCloseable {
 
   /// Starts the clients.
   ///
-  /// @param reading a separate connection, so that readers do not share the writers' Region cache
+  /// @param reading of a separate client, so that readers do not share the writers' Region cache
   /// @param prefixes the key prefixes, one per writer
   /// @param name unique to this load
   /// @param writes records each successful write, by prefix
   DrillWorkload(
-      ClusterConnection writing,
-      ClusterConnection reading,
-      List<String> prefixes,
-      String name,
-      DowntimeTracker writes) {
-    this.writing = RawKvClient.retryingWrites(writing, TIMEOUT);
-    this.reading = new RawKvClient(reading, TIMEOUT);
+      RawKv writing, RawKv reading, List<String> prefixes, String name, DowntimeTracker writes) {
+    this.writing = writing;
+    this.reading = reading;
     this.name = name;
     this.writes = writes;
     prefixes.forEach(prefix -> start(() -> write(prefix)));
@@ -60,6 +59,17 @@ final class DrillWorkload implements AutoCloseable {
       var random = new SplittableRandom(i);
       start(() -> read(random));
     }
+  }
+
+  /// Connects without circuit breakers, whose open time would count as downtime of the cluster.
+  static CairnClient connect(List<String> pd) {
+    return CairnClient.builder(String.join(",", pd))
+        .apiVersion(ApiVersion.V1)
+        .timeout(TIMEOUT)
+        .connectTimeout(TIMEOUT)
+        .circuitBreaker(CircuitBreakerPolicy.DISABLED)
+        .ioThreads(1)
+        .connect();
   }
 
   /// The key prefix with this number; each may get its own Region.
@@ -162,7 +172,7 @@ final class DrillWorkload implements AutoCloseable {
 
   /// Deletes every key that was written.
   void removeAll() {
-    keys.forEach(key -> writing.delete(key.key()));
+    keys.forEach(key -> WriteRetries.run(TIMEOUT, () -> writing.delete(key.key())));
   }
 
   /// Aborts running requests.

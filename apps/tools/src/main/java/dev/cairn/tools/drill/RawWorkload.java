@@ -2,8 +2,7 @@ package dev.cairn.tools.drill;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.client.internal.raw.RawKvClient;
+import dev.cairn.client.CairnClient;
 import dev.cairn.tools.bench.CheckedWorkload;
 import dev.cairn.tools.io.ErrorLine;
 import java.util.ArrayList;
@@ -11,13 +10,14 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Supplier;
 
 /// Clients that each write and read back their own keys in all Regions, without a pause. So one
 /// stalled Region soon stalls every client, as in most applications.
 final class RawWorkload implements CheckedWorkload {
   private static final int CLIENTS = 16;
 
-  private final RawKvClient client;
+  private final Supplier<CairnClient> client;
   private final List<String> prefixes;
   private final List<CountedKey> keys = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
@@ -25,8 +25,9 @@ final class RawWorkload implements CheckedWorkload {
   private final LongAdder completed = new LongAdder();
   private volatile boolean stopping;
 
-  RawWorkload(ClusterConnection cluster, int regions) {
-    this.client = RawKvClient.retryingWrites(cluster, DrillWorkload.TIMEOUT);
+  /// @param client available once the cluster has started
+  RawWorkload(Supplier<CairnClient> client, int regions) {
+    this.client = client;
     this.prefixes = DrillWorkload.prefixes(regions);
   }
 
@@ -55,7 +56,7 @@ final class RawWorkload implements CheckedWorkload {
     var random = new SplittableRandom();
     try {
       while (!stopping) {
-        own.get(random.nextInt(own.size())).write(client);
+        own.get(random.nextInt(own.size())).write(client.get().raw());
         if (!check(own.get(random.nextInt(own.size())))) {
           return;
         }
@@ -67,7 +68,7 @@ final class RawWorkload implements CheckedWorkload {
   }
 
   private boolean check(CountedKey key) {
-    String violation = key.check(client);
+    String violation = key.check(client.get().raw());
     if (violation != null) {
       problems.add(violation);
     }

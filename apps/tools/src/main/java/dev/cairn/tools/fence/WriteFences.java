@@ -56,7 +56,7 @@ public final class WriteFences {
 
   /// Removes a fence that still has this version. Needs the role admin.
   public void remove(WriteFence fence) {
-    var unused = change(fence, /* remove= */ true);
+    var _ = change(fence, /* remove= */ true);
   }
 
   /// Returns when every store that is not a tombstone judges requests by the current fences, and

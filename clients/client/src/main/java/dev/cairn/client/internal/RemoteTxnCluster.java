@@ -1,20 +1,12 @@
 package dev.cairn.client.internal;
 
 import dev.cairn.base.bytes.Key;
-import dev.cairn.base.env.Env;
-import dev.cairn.base.env.SystemEnv;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.internal.transport.Futures;
 import dev.cairn.client.internal.transport.SendOutcome;
-import dev.cairn.client.routing.KeyCodec;
-import dev.cairn.client.routing.Router;
 import dev.cairn.client.txn.Rpc;
-import dev.cairn.client.txn.TxnClient;
 import dev.cairn.client.txn.TxnCluster;
-import dev.cairn.client.txn.TxnConfig;
-import io.opentelemetry.api.trace.Tracer;
-import io.opentelemetry.api.trace.TracerProvider;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,31 +40,6 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
   public RemoteTxnCluster(ClusterConnection cluster, Supplier<CompletableFuture<Long>> safePoint) {
     this.cluster = cluster;
     this.safePoint = safePoint;
-  }
-
-  /// Creates a transactional client on `cluster`.
-  public static TxnClient client(TxnCluster cluster, TxnConfig config) {
-    return client(cluster, config, TracerProvider.noop().get(""));
-  }
-
-  /// Creates a transactional client that records a span for each request.
-  public static TxnClient client(TxnCluster cluster, TxnConfig config, Tracer tracer) {
-    return client(cluster, KeyCodec.TXN, config, tracer);
-  }
-
-  /// Creates a transactional client for the wire keys of `codec`.
-  public static TxnClient client(TxnCluster cluster, KeyCodec codec, TxnConfig config) {
-    return client(cluster, codec, config, TracerProvider.noop().get(""));
-  }
-
-  private static TxnClient client(
-      TxnCluster cluster, KeyCodec codec, TxnConfig config, Tracer tracer) {
-    Env env = SystemEnv.create();
-    var router =
-        cluster instanceof RemoteTxnCluster remote
-            ? remote.cluster.router()
-            : new Router(env.clock(), env.random());
-    return new TxnClient(cluster, router, codec, config, tracer);
   }
 
   @Override

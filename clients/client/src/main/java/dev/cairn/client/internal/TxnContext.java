@@ -10,7 +10,6 @@ import dev.cairn.client.routing.Router;
 import dev.cairn.client.txn.TxnClient;
 import dev.cairn.client.txn.TxnCluster;
 import dev.cairn.client.txn.TxnConfig;
-import io.opentelemetry.api.trace.TracerProvider;
 import java.time.Duration;
 import java.util.function.Supplier;
 
@@ -35,8 +34,7 @@ public record TxnContext(
 
   /// The same, with a given router.
   public static TxnContext of(TxnCluster cluster, Router router, TxnConfig config) {
-    var client =
-        new TxnClient(cluster, router, KeyCodec.TXN, config, TracerProvider.noop().get(""));
+    var client = new TxnClient(cluster, router, KeyCodec.TXN, config);
     return new TxnContext(
         client, cluster, router, KeyCodec.TXN, config.timeout(), CallRunner.INLINE);
   }

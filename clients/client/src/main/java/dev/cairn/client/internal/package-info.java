@@ -1,15 +1,16 @@
-/// The cluster access layer: connections to PD and the stores, with Region routing and retries.
-/// `CairnClient` is built on it. So are backup, restore, the commands and the tools, which need
-/// what `CairnClient` hides: Regions, stored keys, protobuf messages and administrative RPCs.
+/// The cluster access layer: connections to PD and the stores, with Region routing and retries. It
+/// consists of this package, `client.routing` and `client.txn`, and `CairnClient` is built on it.
+/// Use it only for what `CairnClient` hides: Regions, stored keys, protobuf messages and single
+/// servers. Administration, such as write fences, belongs to the modules that use it.
 ///
-/// Open a [ClusterConnection], then choose by destination:
+/// Its entry point is [ClusterConnection]. Open one, or take that of a `CairnClient`. Everything
+/// else comes from it or is built on it:
 ///
 /// | to call | use | retries |
 /// |---|---|---|
 /// | PD's leader | [ClusterConnection#pd] | yes |
 /// | a Region's leader, with any RPC | `raw.RawSender`, run by `raw.RawExecutor` | yes |
-/// | raw operations of API V1 | `raw.RawKvClient` | yes |
-/// | transactions | a `TxnClient` on [RemoteTxnCluster] | yes |
+/// | the transaction protocol | the classes of `client.txn` on a [RemoteTxnCluster] | yes |
 /// | one store | [ClusterConnection#transport] by id, [ClusterConnection#call] by address | no |
 ///
 /// Not a public API: these types are public only for other Cairn modules and may change in any

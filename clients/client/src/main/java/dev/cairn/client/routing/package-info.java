@@ -2,7 +2,9 @@
 /// errors. Start with [Router]. Nothing here blocks or does I/O, so the raw client, transactions,
 /// the benchmarks and the simulator share it.
 ///
-/// A key has three forms; see [KeyCodec]. Not a public API.
+/// A key has three forms; see [KeyCodec].
+///
+/// Part of the cluster access layer (see [dev.cairn.client.internal]), and not a public API.
 @NullMarked
 package dev.cairn.client.routing;
 

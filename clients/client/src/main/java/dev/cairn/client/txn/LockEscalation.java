@@ -11,9 +11,8 @@ import java.util.TreeSet;
 import kvproto.kvrpcpb.KeyError;
 import org.jspecify.annotations.Nullable;
 
-/// Not a public API. Chooses the keys that the attempts at one optimistic transaction lock before
-/// their snapshot: those of repeated conflicts, and [HotKeys]. Not thread-safe, except where
-/// stated.
+/// Chooses the keys that the attempts at one optimistic transaction lock before their snapshot:
+/// those of repeated conflicts, and [HotKeys]. Not thread-safe, except where stated.
 public final class LockEscalation {
   private static final int CONFLICTS_BEFORE_LOCKING = 2;
   private static final int KEYS_MAX = 16;

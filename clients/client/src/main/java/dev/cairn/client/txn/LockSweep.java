@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import kvproto.kvrpcpb.LockInfo;
 import org.jspecify.annotations.Nullable;
 
-/// Not a public API. Finds the prewritten changes of a keyspace, and commits or rolls back those of
-/// transactions that have finished or expired. Thread-safe.
+/// Finds the prewritten changes of a keyspace, and commits or rolls back those of transactions that
+/// have finished or expired. Thread-safe.
 public final class LockSweep {
   /// Small, because many parts are scanned at once.
   private static final int PAGE_LOCKS = 128;

@@ -16,10 +16,12 @@ public final class ReadLockResolver {
   private final LockResolver resolver;
 
   /// Creates a resolver for the locks of `cluster`.
-  public ReadLockResolver(TxnCluster cluster, Clock clock, RandomSource random) {
+  ///
+  /// @param codec decides the API version of the requests; its keyspace does not matter
+  public ReadLockResolver(TxnCluster cluster, KeyCodec codec, Clock clock, RandomSource random) {
     this.sender =
         new RegionRequestSender(
-            cluster, new Router(clock, random), KeyCodec.TXN, TracerProvider.noop().get(""));
+            cluster, new Router(clock, random), codec, TracerProvider.noop().get(""));
     this.resolver = new LockResolver(sender);
   }
 

@@ -28,8 +28,8 @@ import kvproto.kvrpcpb.Op;
 import kvproto.kvrpcpb.PrewriteRequest;
 import kvproto.kvrpcpb.ResolveLockRequest;
 
-/// Not a public API. An optimistic transaction of any size: it prewrites each part at once and
-/// keeps none in memory, and then commits with [TwoPhaseCommit]. Each part has the full timeout.
+/// An optimistic transaction of any size: it prewrites each part at once and keeps none in memory,
+/// and then commits with [TwoPhaseCommit]. Each part has the full timeout.
 ///
 /// Keys are wire keys, and each may be written only once. Not thread-safe; must be closed.
 public final class StreamedTransaction implements AutoCloseable {

@@ -26,9 +26,12 @@ import kvproto.kvrpcpb.Mutation;
 import kvproto.kvrpcpb.Op;
 import org.jspecify.annotations.Nullable;
 
-/// A transaction with snapshot isolation. It reads what was committed at its start, plus its own
-/// writes, and commits atomically. It is rolled back if another transaction commits one of its
-/// written keys first.
+/// A transaction with snapshot isolation. This class takes it through its life: it decides when to
+/// start, lock, commit and restart, and leaves the requests to [Snapshot], [PessimisticLocker] and
+/// [Committer].
+///
+/// It reads what was committed at its start, plus its own writes, and commits atomically. It is
+/// rolled back if another transaction commits one of its written keys first.
 ///
 /// The start ts is obtained on the first request to the cluster, at the latest in [#commit]. A
 /// write-only transaction therefore retries write conflicts automatically with a new start ts.
@@ -85,14 +88,14 @@ public final class Transaction {
     lockWaits.set(sender.deadlineIn(time));
   }
 
-  /// Not a public API. Makes this one of the attempts that share `attempts`.
+  /// Makes this one of the attempts that share `attempts`.
   public void join(LockEscalation attempts) {
     escalation = attempts;
     lockWaits.setAttemptsEnd(attempts.deadline());
   }
 
-  /// Not a public API. Takes the [EarlyLocks], if any are needed and nothing has been read yet.
-  /// Roll back if it throws.
+  /// Takes the [EarlyLocks], if any are needed and nothing has been read yet. Roll back if it
+  /// throws.
   public void lockContendedKeys(Collection<ByteString> aboutToRead) {
     if (state == null && escalation != null) {
       lockContendedKeys(escalation, aboutToRead, sender.deadlineIn(config.timeout()));
@@ -240,7 +243,7 @@ public final class Transaction {
     return ScanPage.readAll(cursor, limit, count -> scanPage(writeBuffer, cursor, count));
   }
 
-  /// Not a public API. Like [Snapshot#scanPage], with `changes` in place of its buffered writes.
+  /// Like [Snapshot#scanPage], with `changes` in place of its buffered writes.
   public ScanPage scanPage(NavigableMap<ByteString, Mutation> changes, ScanCursor at, int limit) {
     var overlay = new ScanOverlay(changes, at, limit);
     var fetched = snapshot(at.low()).scanPage(at, overlay.fetchLimit());
@@ -251,7 +254,7 @@ public final class Transaction {
     return page;
   }
 
-  /// Not a public API. A view of its buffered writes in a range.
+  /// A view of its buffered writes in a range.
   public NavigableMap<ByteString, Mutation> writesWithin(ByteString from, ByteString to) {
     return Collections.unmodifiableNavigableMap(ScanOverlay.within(writeBuffer, from, to));
   }

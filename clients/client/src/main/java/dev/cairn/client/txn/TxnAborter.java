@@ -10,8 +10,8 @@ import java.util.OptionalLong;
 import java.util.stream.LongStream;
 import kvproto.kvrpcpb.LockInfo;
 
-/// Not a public API. Ends another client's transaction, as if its locks had expired. Locks can
-/// expire at any moment, so this cannot undo a commit. Thread-safe.
+/// Ends another client's transaction, as if its locks had expired. Locks can expire at any moment,
+/// so this cannot undo a commit. Thread-safe.
 public final class TxnAborter {
   private final RegionRequestSender sender;
   private final LockResolver resolver;

@@ -34,24 +34,21 @@ public final class TxnClient {
   private final LockResolver resolver;
   private final HotKeys hotKeys;
 
-  /// Creates a client without tracing.
+  /// Creates a client for API V1 with a Region cache of its own.
   public TxnClient(TxnCluster cluster, Clock clock, RandomSource random, TxnConfig config) {
-    this(cluster, clock, random, config, TracerProvider.noop().get(""));
-  }
-
-  /// Creates a client that records a span for each request, as a child of the caller's span. Stores
-  /// with a trace collector add their own spans.
-  public TxnClient(
-      TxnCluster cluster, Clock clock, RandomSource random, TxnConfig config, Tracer tracer) {
     this(
         cluster,
         new Router(clock, random, CallLimiter.POLICY, cluster::schedule),
         KeyCodec.TXN,
-        config,
-        tracer);
+        config);
   }
 
-  /// Not a public API. Creates a client that shares `router`. Its keys are wire keys.
+  /// Creates a client that shares `router`. Its keys are wire keys.
+  public TxnClient(TxnCluster cluster, Router router, KeyCodec codec, TxnConfig config) {
+    this(cluster, router, codec, config, TracerProvider.noop().get(""));
+  }
+
+  /// The same, with a span for each request, as a child of the caller's span.
   public TxnClient(
       TxnCluster cluster, Router router, KeyCodec codec, TxnConfig config, Tracer tracer) {
     this(new RegionRequestSender(cluster, router, codec, tracer), config);
@@ -70,13 +67,13 @@ public final class TxnClient {
     this.hotKeys = hotKeys;
   }
 
-  /// Not a public API. A copy whose calls are steps of one call, and end by its deadline.
+  /// A copy whose calls are steps of one call, and end by its deadline.
   public TxnClient within(CallDeadline call) {
     return new TxnClient(sender.within(call), config, resolver, hotKeys);
   }
 
-  /// Not a public API. A copy whose requests say that they renew a lease, for which stores reserve
-  /// a part of each quota.
+  /// A copy whose requests say that they renew a lease, for which stores reserve a part of each
+  /// quota.
   public TxnClient forRenewals() {
     return new TxnClient(sender.in(TxnAdmission.Mode.RENEWALS), config);
   }
@@ -91,7 +88,7 @@ public final class TxnClient {
     return new Transaction(sender, resolver, config, hotKeys, new RecordedReads());
   }
 
-  /// Not a public API. For the attempts at one transaction.
+  /// For the attempts at one transaction.
   ///
   /// @param caller equal for all transactions of the same code
   public LockEscalation newEscalation(Object caller, CallDeadline deadline) {
@@ -119,14 +116,13 @@ public final class TxnClient {
         Snapshot.GC_LIFE_TIME_MIN.minus(age));
   }
 
-  /// Not a public API. Returns those of `keys` that were put or deleted after `timestamp`. The
-  /// caller must hold their locks, and then check that GC has not passed `timestamp`.
+  /// Returns those of `keys` that were put or deleted after `timestamp`. The caller must hold their
+  /// locks, and then check that GC has not passed `timestamp`.
   public Set<ByteString> writtenAfter(long timestamp, Collection<ByteString> keys) {
     return new LaterWrites(sender, timestamp, sender.deadlineIn(config.timeout())).among(keys);
   }
 
-  /// Not a public API. Resolves the locks of finished or expired transactions in the first Region
-  /// of a range.
+  /// Resolves the locks of finished or expired transactions in the first Region of a range.
   public void resolveLocks(ByteString from, ByteString to) {
     var deadline = sender.deadlineIn(config.timeout());
     var range = new ScanCursor(sender.codec(), from, to, false);

@@ -47,8 +47,8 @@ public interface TxnCluster {
     return region(stored);
   }
 
-  /// Not a public API. May fill the client's Region cache for these stored keys, with few calls to
-  /// PD. May throw [CairnException] once `timeout` has passed.
+  /// May fill the client's Region cache for these stored keys, with few calls to PD. May throw
+  /// [CairnException] once `timeout` has passed.
   default void loadRegions(List<Key> stored, Duration timeout) {}
 
   /// A Region and its leader.
@@ -117,7 +117,7 @@ public interface TxnCluster {
   /// Sleeps.
   void pause(Duration time);
 
-  /// Not a public API. Waits for a future that will complete normally.
+  /// Waits for a future that will complete normally.
   default <T> T await(CompletableFuture<T> future) {
     while (!future.isDone()) {
       pause(Duration.ofMillis(1));
@@ -132,13 +132,13 @@ public interface TxnCluster {
   /// Runs a task in the background. It is safe to drop the task.
   void runInBackground(Runnable task);
 
-  /// Not a public API. Runs work on this thread, and keeps the connections open until it has ended.
-  /// The work must have a deadline.
+  /// Runs work on this thread, and keeps the connections open until it has ended. The work must
+  /// have a deadline.
   default <T> T delayingClose(Supplier<T> work) {
     return work.get();
   }
 
-  /// Not a public API. Whether the client is being closed, so that long work should end.
+  /// Whether the client is being closed, so that long work should end.
   default boolean isClosing() {
     return false;
   }

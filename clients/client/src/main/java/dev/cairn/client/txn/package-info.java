@@ -1,9 +1,11 @@
-/// The transaction protocol, with protobuf types. Applications use [dev.cairn.client.CairnClient],
-/// which is built on it. Start with [dev.cairn.client.txn.TxnClient].
+/// The transaction protocol, with protobuf types. It is part of the cluster access layer (see
+/// [dev.cairn.client.internal]) and not a public API: applications use
+/// [dev.cairn.client.CairnClient]. Start reading at [dev.cairn.client.txn.TxnClient].
 ///
 /// | topic | class |
 /// |---|---|
-/// | 2PC, async commit and 1PC | `Committer` |
+/// | the steps of a commit | `Committer`, `Prewriter` |
+/// | 1PC, async commit and 2PC | `CommitProtocol`, `ProtocolSelector` |
 /// | a commit's outcome | `CommitTracker` |
 /// | locks after repeated conflicts | `LockEscalation`, `EarlyLocks` |
 /// | lock resolution | `LockResolver` |

@@ -1,29 +1,22 @@
 package dev.cairn.backup.cluster;
 
-import com.google.protobuf.Message;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.internal.RemoteTxnCluster;
+import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.txn.ReadLockResolver;
-import dev.cairn.client.txn.Rpc;
-import dev.cairn.client.txn.TxnCluster;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.rpc.txn.DamagedTxnException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import kvproto.kvrpcpb.APIVersion;
-import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.LockInfo;
-import kvproto.metapb.Peer;
 
 /// Finds out whether the transactions that block a backup belong to it. The stores then read past
 /// their locks, so the backup need not wait for a large transaction to end. For one thread.
@@ -42,8 +35,8 @@ final class BackupLocks implements AutoCloseable {
 
   BackupLocks(ClusterConnection cluster, Env env, long backupTs) {
     this.remote = new RemoteTxnCluster(cluster);
-    this.apiV1 = new ReadLockResolver(remote, env.clock(), env.random());
-    this.apiV2 = new ReadLockResolver(new ApiV2Cluster(remote), env.clock(), env.random());
+    this.apiV1 = new ReadLockResolver(remote, KeyCodec.TXN, env.clock(), env.random());
+    this.apiV2 = new ReadLockResolver(remote, KeyCodec.txn(0), env.clock(), env.random());
     this.backupTs = backupTs;
   }
 
@@ -96,48 +89,5 @@ final class BackupLocks implements AutoCloseable {
   @Override
   public void close() {
     remote.close();
-  }
-
-  /// Marks all requests as API V2, which the keys of a keyspace need.
-  private record ApiV2Cluster(TxnCluster cluster) implements TxnCluster {
-    @Override
-    @SuppressWarnings("unchecked") // a message's builder builds the same type
-    public <Q, R> Reply<R> send(Peer to, Rpc<Q, R> rpc, Q request, Duration timeout) {
-      var message = (Message) request;
-      var field = message.getDescriptorForType().findFieldByName("context");
-      var context = ((Context) message.getField(field)).toBuilder().setApiVersion(APIVersion.V2);
-      return cluster.send(
-          to, rpc, (Q) message.toBuilder().setField(field, context.build()).build(), timeout);
-    }
-
-    @Override
-    public OptionalLong timestamp() {
-      return cluster.timestamp();
-    }
-
-    @Override
-    public OptionalLong safePoint() {
-      return cluster.safePoint();
-    }
-
-    @Override
-    public Optional<RegionLeader> region(Key stored) {
-      return cluster.region(stored);
-    }
-
-    @Override
-    public void pause(Duration time) {
-      cluster.pause(time);
-    }
-
-    @Override
-    public void runInParallel(List<Runnable> tasks) {
-      cluster.runInParallel(tasks);
-    }
-
-    @Override
-    public void runInBackground(Runnable task) {
-      cluster.runInBackground(task);
-    }
   }
 }

@@ -1,10 +1,7 @@
 package dev.cairn.tools.bench.keys;
 
-import com.google.protobuf.ByteString;
-import dev.cairn.client.routing.KeyCodec;
-import dev.cairn.client.routing.PrefixRange;
-import dev.cairn.client.routing.ScanCursor;
-import dev.cairn.client.txn.TxnClient;
+import dev.cairn.client.Range;
+import dev.cairn.client.Transactions;
 
 /// Removes the transactional keys of a benchmark.
 public final class BenchmarkKeys {
@@ -14,13 +11,17 @@ public final class BenchmarkKeys {
 
   /// Uses ordinary transactions. A range deletion would be a break in history, after which the
   /// cluster's standby cannot resume.
-  public static void delete(TxnClient client, ByteString prefix) {
-    var cursor = new ScanCursor(KeyCodec.TXN, prefix, PrefixRange.end(prefix), false);
-    while (!cursor.isDone()) {
-      var page = client.at(client.now()).scanPage(cursor, BATCH_KEYS);
-      var transaction = client.begin();
-      page.consume(cursor).forEach(pair -> transaction.delete(pair.getKey()));
-      var _ = transaction.commitOrThrow();
+  public static void delete(Transactions client, byte[] prefix) {
+    var rest = Range.prefix(prefix);
+    var end = rest.end().orElseThrow();
+    while (true) {
+      // A snapshot for each batch, so that GC cannot pass it.
+      var batch = client.snapshot().scan(rest).limit(BATCH_KEYS).toList();
+      if (batch.isEmpty()) {
+        return;
+      }
+      client.execute(txn -> batch.forEach(pair -> txn.delete(pair.key())));
+      rest = Range.of(batch.getLast().key(), end);
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.cairn.tools.bench.tpcc;
 
+import dev.cairn.client.Transactions;
 import dev.cairn.client.txn.CommitOutcome;
 import dev.cairn.client.txn.TxnClient;
 import java.util.random.RandomGenerator;
@@ -23,12 +24,14 @@ public final class Terminal {
     UNKNOWN
   }
 
+  /// @param client of API V1
   /// @param pessimistic whether contended rows are locked before they are read
   /// @param home the home warehouse
   /// @param warehouses the total number of warehouses
   public Terminal(
-      TxnClient client, boolean pessimistic, RandomGenerator random, int home, int warehouses) {
-    this.client = client;
+      Transactions client, boolean pessimistic, RandomGenerator random, int home, int warehouses) {
+    // The public API cannot lock several keys in one request and read others without a lock.
+    this.client = client.context().client();
     this.pessimistic = pessimistic;
     this.draws = new TpccRandom(random);
     this.home = home;

@@ -4,7 +4,9 @@ import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Printable;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.client.txn.TxnClient;
+import dev.cairn.client.KeyValue;
+import dev.cairn.client.Range;
+import dev.cairn.client.Transactions;
 import dev.cairn.tools.check.ParallelRunner;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -19,16 +21,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import kvproto.kvrpcpb.KvPair;
 import org.jspecify.annotations.Nullable;
 
 /// Checks the TPC-C consistency conditions on one snapshot. They must hold regardless of concurrent
 /// transactions and failures.
 public final class TpccConsistencyCheck {
-  private static final int PAGE = 2_048;
-  private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
-  private final TxnClient client;
+  private final Transactions client;
   private final long timestamp;
   private final int warehouses;
   private final Map<Condition, String> violations = new EnumMap<>(Condition.class);
@@ -85,9 +84,9 @@ public final class TpccConsistencyCheck {
     }
   }
 
-  private TpccConsistencyCheck(TxnClient client, int warehouses) {
+  private TpccConsistencyCheck(Transactions client, int warehouses) {
     this.client = client;
-    this.timestamp = client.now();
+    this.timestamp = client.timestamp();
     this.warehouses = warehouses;
     int customers = warehouses * TpccLoader.DISTRICTS * TpccLoader.CUSTOMERS;
     this.paid = new AtomicLongArray(customers);
@@ -100,7 +99,7 @@ public final class TpccConsistencyCheck {
   /// Reads all tables except ITEM and returns the violated conditions, each with an example.
   ///
   /// @param parallelism the number of districts checked in parallel
-  public static Map<Condition, String> run(TxnClient client, int warehouses, int parallelism) {
+  public static Map<Condition, String> run(Transactions client, int warehouses, int parallelism) {
     var audit = new TpccConsistencyCheck(client, warehouses);
     audit.forEachDistrict(parallelism, audit::checkOrders);
     // A second pass, because customers also pay at other warehouses.
@@ -171,45 +170,44 @@ public final class TpccConsistencyCheck {
   }
 
   /// Visits all rows whose keys start with `prefix`.
-  private void scanPrefix(ByteString prefix, Consumer<KvPair> work) {
-    var snapshot = client.at(timestamp);
-    var end = TpccKeys.prefixEnd(prefix);
-    var from = prefix;
-    List<KvPair> page;
-    do {
-      page = snapshot.scan(from, end, PAGE);
-      page.forEach(work);
-      from = page.isEmpty() ? end : page.getLast().getKey().concat(ZERO);
-    } while (page.size() == PAGE);
+  private void scanPrefix(ByteString prefix, Consumer<KeyValue> work) {
+    client.snapshotAt(timestamp).scan(Range.prefix(prefix.toByteArray())).forEach(work);
   }
 
-  private static RowInput row(KvPair pair) {
-    return new RowInput(pair.getValue());
+  private static ByteString key(KeyValue pair) {
+    return ByteString.copyFrom(pair.key());
+  }
+
+  private static RowInput row(KeyValue pair) {
+    return new RowInput(ByteString.copyFrom(pair.value()));
+  }
+
+  private RowInput row(ByteString key, Object name) {
+    return client
+        .snapshotAt(timestamp)
+        .get(key.toByteArray())
+        .map(bytes -> new RowInput(ByteString.copyFrom(bytes)))
+        .orElseThrow(() -> new CairnException(ErrorCode.BUG, name + " is missing"));
   }
 
   private TpccRow.District district(DistrictId at) {
-    var key = TpccKeys.district(at.warehouse, at.district);
-    return client
-        .at(timestamp)
-        .get(key)
-        .map(bytes -> TpccRow.District.read(new RowInput(bytes)))
-        .orElseThrow(() -> new CairnException(ErrorCode.BUG, at + " is missing"));
+    return TpccRow.District.read(row(TpccKeys.district(at.warehouse, at.district), at));
   }
 
   private void checkOrders(DistrictId at) {
     var orders = new TreeMap<Integer, TpccRow.Order>();
     scanPrefix(
         TpccKeys.orders(at.warehouse, at.district),
-        pair -> orders.put(TpccKeys.lastNumber(pair.getKey()), TpccRow.Order.read(row(pair))));
+        pair -> orders.put(TpccKeys.lastNumber(key(pair)), TpccRow.Order.read(row(pair))));
     var newOrders = new TreeSet<Integer>();
     scanPrefix(
         TpccKeys.newOrders(at.warehouse, at.district),
-        pair -> newOrders.add(TpccKeys.lastNumber(pair.getKey())));
+        pair -> newOrders.add(TpccKeys.lastNumber(key(pair))));
     var lines = new HashMap<Integer, Integer>();
     scanPrefix(
         TpccKeys.lines(at.warehouse, at.district),
         pair -> {
-          int order = TpccKeys.secondLastNumber(pair.getKey());
+          int order = TpccKeys.secondLastNumber(key(pair));
           lines.merge(order, 1, Integer::sum);
           checkLine(at, order, orders.get(order), TpccRow.Line.read(row(pair)));
         });
@@ -281,7 +279,7 @@ public final class TpccConsistencyCheck {
     scanPrefix(
         TpccKeys.customers(at.warehouse, at.district),
         pair -> {
-          int number = TpccKeys.lastNumber(pair.getKey());
+          int number = TpccKeys.lastNumber(key(pair));
           int index = index(at.warehouse, at.district, number);
           var account = TpccRow.Customer.read(row(pair)).account();
           deliveries.addAndGet(account.deliveries());
@@ -307,12 +305,7 @@ public final class TpccConsistencyCheck {
 
   private void warehouse(int number) {
     var at = "warehouse " + number;
-    long received =
-        client
-            .at(timestamp)
-            .get(TpccKeys.warehouse(number))
-            .map(bytes -> TpccRow.Warehouse.read(new RowInput(bytes)).received())
-            .orElseThrow(() -> new CairnException(ErrorCode.BUG, at + " is missing"));
+    long received = TpccRow.Warehouse.read(row(TpccKeys.warehouse(number), at)).received();
     long ofDistricts = receivedByDistricts.get(number);
     long ofHistory = receivedByHistory.get(number);
     check(

@@ -3,8 +3,7 @@ package dev.cairn.tools.bench.tpcc;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.client.txn.CommitOutcome;
-import dev.cairn.client.txn.TxnClient;
+import dev.cairn.client.Transactions;
 import dev.cairn.tools.bench.keys.BenchmarkKeys;
 import dev.cairn.tools.check.ParallelRunner;
 import java.time.Duration;
@@ -40,23 +39,23 @@ public final class TpccLoader {
   private static final int BATCH_ORDERS = 75;
   private static final long TIMEOUT_NANOS = Duration.ofMinutes(1).toNanos();
 
-  private final TxnClient client;
+  private final Transactions client;
   private final int warehouses;
   private final long now = System.currentTimeMillis();
   private final LongAdder rows = new LongAdder();
   private volatile boolean failed;
 
   /// Creates a loader for this many warehouses.
-  public TpccLoader(TxnClient client, int warehouses) {
+  public TpccLoader(Transactions client, int warehouses) {
     this.client = client;
     this.warehouses = warehouses;
   }
 
   /// Counts the loaded warehouses.
-  public static int warehouses(TxnClient client) {
-    var snapshot = client.at(client.now());
+  public static int warehouses(Transactions client) {
+    var snapshot = client.snapshot();
     int last = 0;
-    while (snapshot.get(TpccKeys.warehouse(last + 1)).isPresent()) {
+    while (snapshot.get(TpccKeys.warehouse(last + 1).toByteArray()).isPresent()) {
       last++;
     }
     return last;
@@ -71,7 +70,7 @@ public final class TpccLoader {
   ///
   /// @param parallelism the number of parallel transactions
   public void load(int parallelism) {
-    BenchmarkKeys.delete(client, TpccKeys.all());
+    BenchmarkKeys.delete(client, TpccKeys.all().toByteArray());
     var tasks = new ArrayList<Runnable>();
     addBatches(tasks, ITEMS, BATCH_ROWS, TpccLoader::item);
     for (int w = 1; w <= warehouses; w++) {
@@ -122,24 +121,17 @@ public final class TpccLoader {
   private void write(Map<ByteString, ByteString> all) {
     long startNanos = System.nanoTime();
     while (!failed) {
-      String why;
-      try {
-        var transaction = client.begin();
-        all.forEach(transaction::put);
-        switch (transaction.commit()) {
-          case CommitOutcome.Committed _ -> {
-            rows.add(all.size());
-            return;
-          }
-          case CommitOutcome.RolledBack(var reason) -> why = reason;
-          case CommitOutcome.Undetermined(var reason) -> why = reason;
-        }
+      try (var transaction = client.begin()) {
+        all.forEach((key, value) -> transaction.put(key.toByteArray(), value.toByteArray()));
+        transaction.commit();
+        rows.add(all.size());
+        return;
       } catch (CairnException e) {
-        why = String.valueOf(e.getMessage());
-      }
-      if (System.nanoTime() - startNanos > TIMEOUT_NANOS) {
-        failed = true;
-        throw new CairnException(ErrorCode.REQUEST_FAILED, "cannot write rows: " + why);
+        if (System.nanoTime() - startNanos > TIMEOUT_NANOS) {
+          failed = true;
+          throw new CairnException(
+              ErrorCode.REQUEST_FAILED, "cannot write rows: " + e.getMessage(), e);
+        }
       }
     }
   }

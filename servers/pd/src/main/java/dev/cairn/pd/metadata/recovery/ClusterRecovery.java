@@ -142,10 +142,10 @@ public final class ClusterRecovery {
               + clusterId()
               + (RecoveryHold.isHeld(meta)
                   ? ", and has been recovered; see --status. After --force-new-cluster, add"
-                        + " --from-old-member"
+                      + " --from-old-member"
                   : ". If it was continued from a surviving member, add --from-old-member. If a"
-                        + " new, empty store bootstrapped it, stop both and empty their"
-                        + " directories"));
+                      + " new, empty store bootstrapped it, stop both and empty their"
+                      + " directories"));
     }
   }
 
