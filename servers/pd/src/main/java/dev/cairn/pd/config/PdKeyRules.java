@@ -8,8 +8,8 @@ import java.util.Map;
 
 /// The rules for the keys of upstream PD, which the file and online changes share.
 public final class PdKeyRules {
-  /// A bare merge size from here up is bytes, as in earlier releases: nobody merges Regions of 16
-  /// GiB, or only those below 16 KiB.
+  /// A bare merge size from here up is bytes: nobody merges Regions of 16 GiB, or only those below
+  /// 16 KiB.
   private static final int BARE_BYTES_MIN = 16_384;
 
   private PdKeyRules() {}

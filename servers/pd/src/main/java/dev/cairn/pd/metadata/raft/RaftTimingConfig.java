@@ -5,7 +5,7 @@ import dev.cairn.multiraft.group.PacingPolicy;
 import dev.cairn.raft.RaftConfig;
 import java.time.Duration;
 
-/// The timing of PD's Raft group. Not a public API.
+/// The timing of PD's Raft group.
 ///
 /// By default a follower campaigns after one to two seconds without a leader. The leader lease is
 /// shorter by a fifth, to allow for clock drift.
