@@ -138,8 +138,7 @@ final class CallerClients implements AutoCloseable {
     return (keyspace.isEmpty() ? builder : builder.keyspace(keyspace)).connect();
   }
 
-  /// Throws unless a store applies the rights of the name that this server gives it. One of release
-  /// 0.3 would apply the server's own.
+  /// Throws unless a store applies the rights of the name that this server gives it.
   void checkThatStoresApplyCallersRights() {
     var unlisted = AccessControl.PROXY_CHECK_NAME;
     var answer = "a name without a role could read";
@@ -151,8 +150,8 @@ final class CallerClients implements AutoCloseable {
     if (!answer.contains(AccessControl.DENIED + "'" + unlisted + "'")) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
-          "the HTTP server's certificate needs the role \"proxy\" in the roles file of all servers,"
-              + " which must run release 0.4 or later: "
+          "the HTTP server's certificate needs the role \"proxy\" in the roles file of all servers:"
+              + " "
               + answer);
     }
   }

@@ -4,7 +4,6 @@ import dev.cairn.cluster.control.Topology;
 import dev.cairn.cluster.plan.Instance;
 import dev.cairn.cluster.plan.Instance.State;
 import dev.cairn.cluster.plan.Server;
-import dev.cairn.cluster.plan.Step;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,29 +11,17 @@ import java.util.Map;
 /// The HTTP servers in an [Inventory]. They have no claim, so one is installed while its ConfigMap
 /// exists. That holds the [Template] of its Pods until its turn in a change.
 record HttpPods(ServerObjects objects, Inventory inventory) {
-  /// The step for [#enable].
-  static final Step ENABLE = new Step.Wait("adding the HTTP servers");
-
-  /// Whether the other servers have been seen to know the role of HTTP servers. Until then, their
-  /// roles file must not have it.
-  boolean areEnabled() {
-    return !inventory.httpRecords().isEmpty() || hasService();
-  }
 
   private boolean hasService() {
     var service = objects.client().resource(objects.manifests().httpService()).get();
     return service != null && objects.manifests().isOwn(service);
   }
 
-  void enable() {
-    objects.apply(objects.manifests().httpService());
-  }
-
   /// Keeps the Service and the disruption budget in line with the servers.
   void maintain(Topology topology) {
     int count = inventory.httpRecords().size();
     if (count > 0) {
-      enable();
+      objects.apply(objects.manifests().httpService());
       objects.apply(objects.manifests().budget(Server.Kind.HTTP, count));
     } else if (!topology.hasHttpServers() && hasService()) {
       objects.client().resource(objects.manifests().httpService()).delete();

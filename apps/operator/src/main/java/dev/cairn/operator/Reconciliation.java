@@ -47,11 +47,7 @@ final class Reconciliation {
     var refusals = keepPodsRunning(inventory);
     var secrets = new CertificateSecrets(objects, new CertificateDirectory(directory));
     var topology = manifests.topology(spec.tls() ? secrets.load() : null);
-    var http = new HttpPods(objects, inventory);
-    boolean mustEnableHttp = topology.hasHttpServers() && !http.areEnabled();
-    if (mustEnableHttp) {
-      topology = topology.withoutHttpServers();
-    }
+
     if (spec.tls()) {
       secrets.renew(topology);
     }
@@ -70,9 +66,7 @@ final class Reconciliation {
       if (planned instanceof Step.Done) {
         planned = awaitKeys(secrets, controller.loadedKeys(), seen).orElse(planned);
       }
-      if (planned instanceof Step.Done && mustEnableHttp) {
-        planned = controller.loadedKeys().awaitProxySupport().orElse(HttpPods.ENABLE);
-      }
+
       if (planned instanceof Step.Done done) {
         planned =
             controller
@@ -90,8 +84,6 @@ final class Reconciliation {
         masterKeys.forgetOthers(encryption, platform.inspection().inventory());
       } else if (step.equals(AuthorityRollout.NEXT_PHASE)) {
         secrets.enterNextPhase();
-      } else if (step.equals(HttpPods.ENABLE)) {
-        http.enable();
       }
       if (step instanceof Step.Done || step instanceof Step.Blocked) {
         return false;

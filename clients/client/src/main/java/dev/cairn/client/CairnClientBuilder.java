@@ -212,7 +212,7 @@ public final class CairnClientBuilder {
 
   /// For a server that authenticates its own users. Stores then apply the data rights and quotas of
   /// this name. They refuse all calls unless the client's certificate has the role `proxy`. Stores
-  /// without TLS, and those of release 0.3, ignore the name.
+  /// without TLS ignore the name.
   public CairnClientBuilder onBehalfOf(String caller) {
     this.caller = Objects.requireNonNull(caller, "caller is null");
     return this;

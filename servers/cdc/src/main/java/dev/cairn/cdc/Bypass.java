@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// A change outside transactions, which a scan from a later checkpoint does not find: an import,
 /// whose records have equal start and commit ts, or a range deletion. A feed that observes one
-/// needs no break from PD, which before release 0.4 keeps none.
+/// needs no break from PD.
 ///
 /// @param commitTs 0 for a range deletion
 record Bypass(KeyRange range, long commitTs) {

@@ -1,6 +1,5 @@
 package dev.cairn.cdc;
 
-import dev.cairn.base.error.ReleasedMessages;
 import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.engine.replicated.RegionError;
 import kvproto.cdcpb.ClusterIDMismatch;
@@ -67,7 +66,7 @@ final class FeedErrors {
 
   /// The feed may lack changes, so the subscriber must start again with a snapshot.
   static Error gap(String cause) {
-    var error = refused(cause + ReleasedMessages.FEED_GAP).toBuilder();
+    var error = refused(cause + "; start again with a snapshot").toBuilder();
     error.getCompatibilityBuilder().setCairnGap(cause);
     return error.build();
   }

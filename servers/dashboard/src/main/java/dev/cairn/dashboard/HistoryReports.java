@@ -19,7 +19,7 @@ record HistoryReports(HistoryRecorder history, LiveViews live) implements Heartb
   private static final Duration DEFAULT_PERIOD = Duration.ofMinutes(1);
   private static final Duration PERIOD_MAX = Duration.ofDays(1);
 
-  /// Records the heartbeat's requests and busiest Regions. Older stores report neither.
+  /// Records the heartbeat's requests and busiest Regions.
   @Override
   public void onStoreHeartbeat(StoreStats stats) {
     live.feeds().onStoreHeartbeat(stats);

@@ -60,7 +60,7 @@ final class StoreActivities {
         : reported.latest.getShed();
   }
 
-  /// Those that are recent, by store id. Releases up to 0.4 send none.
+  /// Those that are recent, by store id.
   Map<Long, ClientReport> clientReports() {
     long oldest = clock.wallMillis() - REPORT_AGE_MAX.toMillis();
     var reports = new TreeMap<Long, ClientReport>();

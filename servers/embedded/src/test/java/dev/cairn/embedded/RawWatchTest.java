@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.base.error.ReleasedMessages;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.Range;
 import dev.cairn.client.RawChange;
@@ -24,7 +23,6 @@ import java.util.stream.IntStream;
 import kvproto.cairnpb.RestoreGrpc;
 import kvproto.cairnpb.RestoreWriteRequest;
 import kvproto.cdcpb.ChangeDataRequest;
-import kvproto.cdcpb.Event;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RawScanRequest;
 import kvproto.kvrpcpb.UnsafeDestroyRangeRequest;
@@ -202,30 +200,6 @@ final class RawWatchTest {
       var _ = copy.catchUp();
       copy.assertEqualsScan(Range.prefix("f/"));
       assertThat(images).hasSizeGreaterThan(100);
-    }
-  }
-
-  @Test
-  void aStoreOfAnEarlierReleaseIsTheObstacleUntilItIsUpgraded() {
-    client.raw().put("g/1", "1");
-    transport.onRequest = ChangeDataRequest.Builder::clearCairnRaw;
-    transport.onMessage =
-        message ->
-            message.getEventsBuilderList().stream()
-                .filter(Event.Builder::hasError)
-                .forEach(event ->
-                    event
-                        .getErrorBuilder()
-                        .getCompatibilityBuilder()
-                        .setRequiredVersion(ReleasedMessages.NO_RAW_FEED));
-    try (var copy = copy(Range.prefix("g/"), SNAPSHOT)) {
-      while (!copy.watch.obstacle().orElse("").contains("cannot watch raw keys; upgrade it")) {
-        assertThat(copy.step()).isEmpty();
-      }
-      assertThat(copy.watch.checkpoint()).isEmpty();
-
-      transport.onRequest = _ -> {};
-      assertThat(copy.catchUp()).hasToString("[['g/', 'g0') is [g/1=1]]");
     }
   }
 

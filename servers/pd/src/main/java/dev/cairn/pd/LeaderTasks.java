@@ -2,11 +2,9 @@ package dev.cairn.pd;
 
 import dev.cairn.base.env.Loop;
 import dev.cairn.pd.api.grpc.HeartbeatStreams;
-import dev.cairn.pd.cluster.StoreSettings;
 import dev.cairn.pd.extension.LeaderCore;
 import dev.cairn.pd.extension.TermBuilder;
 import dev.cairn.pd.metadata.format.FormatCoordinator;
-import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.tolerance.Places;
 import java.time.Duration;
 
@@ -57,23 +55,6 @@ record LeaderTasks(
             stores,
             config.timeout(),
             responded ->
-                timer.execute(() -> {
-                  driver.recordHealthCheck(stores.keySet(), responded, config);
-                  stores.forEach((store, address) -> {
-                    if (responded.contains(store) && driver.reportedFormat(store) == null) {
-                      probeRawFormat(driver, store, address);
-                    }
-                  });
-                }));
-  }
-
-  private void probeRawFormat(PlacementDriver driver, long store, String address) {
-    core.probes()
-        .rawFormatProber()
-        .probe(
-            store,
-            address,
-            dependencies.config().healthCheck().timeout(),
-            format -> driver.reportSettings(store, new StoreSettings(format, 0)));
+                timer.execute(() -> driver.recordHealthCheck(stores.keySet(), responded, config)));
   }
 }

@@ -4,11 +4,14 @@ import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
+import dev.cairn.base.format.FormatLevel;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.pd.api.grpc.PeerConnections;
+import dev.cairn.pd.api.http.JoinClient;
 import dev.cairn.pd.api.tls.PdTls;
 import dev.cairn.pd.config.PdConfig;
+import dev.cairn.pd.metadata.format.StoredFormatLevels;
 import dev.cairn.pd.metadata.kv.EngineView;
 import dev.cairn.pd.metadata.member.Membership;
 import dev.cairn.pd.metadata.member.PeerHints;
@@ -31,6 +34,7 @@ final class MemberAdmission implements AutoCloseable {
   private static final Duration TICK = Duration.ofSeconds(1);
 
   private final PdConfig config;
+  private final PdTls tls;
   private final Engine engine;
   private final Membership membership;
   private final ForcedCluster forced;
@@ -49,6 +53,7 @@ final class MemberAdmission implements AutoCloseable {
       MemberIdentity stored,
       Consumer<Throwable> onFatal) {
     this.config = config;
+    this.tls = tls;
     this.engine = engine;
     this.identity = stored;
     this.membership = new Membership(new EngineView(engine), stored.self(), () -> 0);
@@ -82,6 +87,7 @@ final class MemberAdmission implements AutoCloseable {
   MemberIdentity admit() {
     new PdPeers(config).mismatches(membership.allMembers()).forEach(log::warn);
     survey();
+    checkLeaderRelease();
     if (forcing || membership.allMembers().size() == 1) {
       checkClientAddress();
     }
@@ -101,6 +107,20 @@ final class MemberAdmission implements AutoCloseable {
     var refusal = links.locator().survey();
     if (refusal.isPresent()) {
       throw failure(refusal.get());
+    }
+  }
+
+  /// A cluster that requires the level of this release has no older member.
+  private void checkLeaderRelease() {
+    if (!new StoredFormatLevels(new EngineView(engine))
+        .required()
+        .includes(FormatLevel.SUPPORTED)) {
+      var others =
+          membership.allMembers().stream()
+              .filter(member -> member.id() != membership.self().id())
+              .flatMap(member -> member.clientUrls().stream())
+              .map(URI::create);
+      new JoinClient(others.toList(), tls).checkLeaderRelease();
     }
   }
 

@@ -74,7 +74,7 @@ final class GcRpcTest extends PdServerFixture {
     var store = Store.newBuilder().setId(1).setAddress(pd.clientAddress()).setVersion("8.5.0");
     calls.bootstrap(
         BootstrapRequest.newBuilder().setHeader(header).setStore(store).setRegion(REGION).build());
-    store.setCairnSupportedLevel(2).setCairnMarkedLevel(2);
+    store.setCairnSupportedLevel(3).setCairnMarkedLevel(3);
     calls.putStore(PutStoreRequest.newBuilder().setHeader(header).setStore(store).build());
     http(
         "POST",

@@ -62,7 +62,7 @@ final class StatusComponent implements AutoCloseable {
       var keys = StatusRoutes.json("/encryption", query -> encryption.report("", query));
       routes.add(tls.isMutual() ? keys.guarded() : keys);
       routes.add(RevocationRoute.of("", cluster.revocations()));
-      routes.addAll(SettingsRoutes.of(context.settings(), checked.format()::active));
+      routes.addAll(SettingsRoutes.of(context.settings()));
       routes.addAll(DebugRoutes.all());
       routes.add(StatusRoutes.metrics(context.metrics()));
       routes.add(StatusRoutes.live(livenessProblems));

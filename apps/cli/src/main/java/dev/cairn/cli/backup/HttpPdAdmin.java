@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.cairn.backup.cluster.PdAdmin;
 import dev.cairn.backup.format.FullManifest.Keyspace;
-import dev.cairn.tools.io.KeyspaceCreator;
 import dev.cairn.tools.io.PdHttpClient;
 import java.util.List;
 import java.util.Map;
@@ -21,13 +20,8 @@ record HttpPdAdmin(PdHttpClient http) implements PdAdmin {
   }
 
   @Override
-  public boolean canChooseKeyspaceIds() {
-    return new KeyspaceCreator(http).canChooseIds();
-  }
-
-  @Override
   public void createKeyspace(int id, String name, Map<String, String> config) {
-    var _ = new KeyspaceCreator(http).create(id, name, config);
+    var _ = http.createKeyspace(id, name, config);
   }
 
   @Override

@@ -3,7 +3,6 @@ package dev.cairn.cli.backup;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Strings;
-import dev.cairn.backup.cluster.BackupScheduleClient;
 import dev.cairn.base.config.DurationText;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
@@ -33,14 +32,8 @@ record ScheduleReport(ClusterFlags cluster, Console console, LogOutput output) {
 
   /// Prints the status, and returns 1 if it has a problem.
   int show() {
-    try (var connection = cluster.connect(1);
-        var http = new JsonHttpClient(cluster.timeout(), cluster.tls())) {
-      var found = new BackupScheduleClient(connection, SystemEnv.create().clock()).compare(null);
-      if (found.state() == BackupScheduleClient.State.UNSUPPORTED) {
-        throw new CairnException(
-            ErrorCode.REQUEST_FAILED,
-            "the PD leader is of a release without backup schedules; upgrade PD first");
-      }
+    try (var http = new JsonHttpClient(cluster.timeout(), cluster.tls())) {
+
       var response = read(http);
       return show(response, problems(response, ""));
     }

@@ -9,7 +9,6 @@ import dev.cairn.cluster.control.Controller;
 import dev.cairn.cluster.control.Finding;
 import dev.cairn.cluster.plan.Goal;
 import dev.cairn.cluster.plan.Observation;
-import dev.cairn.cluster.plan.Server;
 import dev.cairn.cluster.plan.Step;
 import dev.cairn.cluster.ssh.SshPlatform;
 import dev.cairn.cluster.ssh.TopologyFile;
@@ -66,12 +65,11 @@ abstract class GoalCommand extends TopologyCommand {
       check(goal.next(planned), platform);
       var findings = controller.review(planned);
       var _ = CheckCommand.requireHealthyHosts(platform, controller, planned, findings, console());
-      if (planned.cluster().isKnown() && planned.missing().stream().anyMatch(Server::isHttp)) {
-        controller.loadedKeys().awaitProxySupport().ifPresent(step -> check(step, platform));
-      }
+
       if (platform.hasOtherRelease()) {
         note(
-            "warning: a finished upgrade cannot be undone, unless you first run 'cairn ctl format-level hold'");
+            "warning: a finished upgrade cannot be undone, unless you first run 'cairn ctl"
+                + " format-level hold'");
       }
       var changes = new ArrayList<>(goal.changes(planned));
       if (reachesTopology()) {

@@ -28,8 +28,8 @@ final class BlockSync {
     var answers = stores.answers();
     if (refuses && !answers.stream().allMatch(SyncBlocksResponse::hasIsKeyspaceRefused)) {
       throw failure(
-          "PD has the change, but stores of release 0.5 ignore keyspace states, and block only"
-              + " reads and writes; it takes full effect when all stores are upgraded");
+          "PD has the change, but stores of the previous release ignore keyspace states, and block"
+              + " only reads and writes; it takes full effect when all stores are upgraded");
     }
     if (answers.stream().anyMatch(answer -> isRefused.test(answer) != refuses)) {
       throw failure("another command has just changed it again");

@@ -33,7 +33,8 @@ final class ClientsCtl extends CtlSubcommand {
     var view = http().get("/dashboard/api/clients");
     if (!view.path("unreported").isEmpty()) {
       note(
-          "warning: the clients and locks of these stores are unknown, because they are down or of an earlier release: "
+          "warning: the clients and locks of these stores are unknown, because they have not"
+              + " reported: "
               + joined(view.path("unreported")));
     }
     if (flags().json()) {

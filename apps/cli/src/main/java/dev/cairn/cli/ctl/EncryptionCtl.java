@@ -53,9 +53,7 @@ final class EncryptionCtl extends CtlSubcommand {
       throw new CairnException(ErrorCode.REQUEST_FAILED, "it has never started");
     }
     var status = flags().http(address).get(PATH);
-    if (!member.name().equals(status.path("member").textValue())) {
-      throw new CairnException(ErrorCode.REQUEST_FAILED, "its release has no encryption at rest");
-    }
+
     return status;
   }
 
@@ -82,7 +80,8 @@ final class EncryptionCtl extends CtlSubcommand {
       note(
           "warning: "
               + server
-              + " does not report which key of its alias it uses; upgrade it before you disable a key in KMS");
+              + " does not report which key of its alias it uses; upgrade it before you disable a"
+              + " key in KMS");
     }
     for (var key : status.path("keys")) {
       table.row(

@@ -5,7 +5,6 @@ import static dev.cairn.net.pdapi.KeyspaceResponse.ROUTE;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.net.pdapi.KeyspaceResponse;
 import dev.cairn.rpc.placement.PdClient;
-import dev.cairn.tools.io.KeyspaceCreator;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
 import java.time.Instant;
@@ -73,7 +72,7 @@ final class KeyspaceCtl extends CtlSubcommand {
     @Override
     JsonNode send(PdHttpClient pd) {
       if (id != null) {
-        return describe(new KeyspaceCreator(pd).create(id, name, Map.of()));
+        return describe(pd.createKeyspace(id, name, Map.of()));
       }
       var body = NODES.objectNode().put("name", name);
       return describe(pd.send("POST", ROUTE, body, KeyspaceResponse.class));

@@ -8,7 +8,6 @@ import dev.cairn.cli.terminal.Exit;
 import dev.cairn.net.pdapi.PdJson;
 import dev.cairn.net.pdapi.PdJson.MayBeNull;
 import dev.cairn.net.pdapi.PdJson.OmitEmpty;
-import dev.cairn.net.pdapi.PdJson.OmitNull;
 import dev.cairn.pd.tolerance.Failure;
 import dev.cairn.pd.tolerance.FaultTolerance;
 import dev.cairn.tools.io.TextTable;
@@ -22,17 +21,19 @@ import picocli.CommandLine.Command;
 @Command(
     name = "status",
     description = {
-      "Shows the cluster's health, as the dashboard judges it. Exits with 1 unless it is healthy. A standby is 'fenced' at best.",
+      "Shows the cluster's health, as the dashboard judges it. Exits with 1 unless it is healthy. A"
+          + " standby is 'fenced' at best.",
       "",
-      "It also shows the age of the last scheduled backup, and whether the cluster would survive the loss of any one store, PD member, host or zone. A loss that it would not survive does not change the exit code.",
+      "It also shows the age of the last scheduled backup, and whether the cluster would survive"
+          + " the loss of any one store, PD member, host or zone. A loss that it would not survive"
+          + " does not change the exit code.",
       ""
     })
 public final class StatusCommand extends CtlSubcommand {
-  private static final String EARLIER_RELEASE = "the PD leader runs an earlier release";
   private static final String WRITE_FENCE = "write fence";
   private static final String ROUTE = "/dashboard/api/overview";
 
-  /// The part of the dashboard's overview that is shown. The last three came with release 0.4.
+  /// The part of the dashboard's overview that is shown.
   @JsonNaming(LowerCamelCaseStrategy.class)
   private record Overview(
       String verdict,
@@ -41,8 +42,8 @@ public final class StatusCommand extends CtlSubcommand {
       Nodes pds,
       Regions regions,
       @OmitEmpty List<Fence> writeFences,
-      @OmitNull @Nullable FaultTolerance faultTolerance,
-      @OmitNull @Nullable Schedule backupSchedule) {}
+      FaultTolerance faultTolerance,
+      Schedule backupSchedule) {}
 
   private record Reason(String severity, String text) {}
 
@@ -68,7 +69,7 @@ public final class StatusCommand extends CtlSubcommand {
             .row("Regions", overview.regions.total)
             .row("last backup", lastBackup(overview.backupSchedule));
     if (overview.reasons.stream().noneMatch(reason -> reason.severity.equals(WRITE_FENCE))) {
-      // The verdict of releases up to 0.5 ignores fences.
+      // The verdict of the previous release ignores fences.
       overview.writeFences.forEach(fence -> table.row(WRITE_FENCE, describe(fence)));
     }
     overview.reasons.forEach(reason -> table.row(reason.severity, reason.text));
@@ -82,10 +83,7 @@ public final class StatusCommand extends CtlSubcommand {
         : Exit.FAILED;
   }
 
-  private static String lastBackup(@Nullable Schedule schedule) {
-    if (schedule == null) {
-      return "unknown: " + EARLIER_RELEASE;
-    }
+  private static String lastBackup(Schedule schedule) {
     if (schedule.state.equals("none")) {
       return "none scheduled; see 'cairn backup schedule'";
     }
@@ -96,10 +94,7 @@ public final class StatusCommand extends CtlSubcommand {
     return DurationText.of(age.truncatedTo(ChronoUnit.SECONDS)) + " old, verified";
   }
 
-  private static List<String> faultTolerance(@Nullable FaultTolerance tolerance) {
-    if (tolerance == null) {
-      return List.of("Cannot tell which losses the cluster survives: " + EARLIER_RELEASE + ".");
-    }
+  private static List<String> faultTolerance(FaultTolerance tolerance) {
     var table = new TextTable("LOSS OF", "SURVIVED", "WHY");
     for (var failure : Failure.values()) {
       var answer = tolerance.answer(failure);

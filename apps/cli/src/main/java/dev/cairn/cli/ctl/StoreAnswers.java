@@ -42,7 +42,7 @@ record StoreAnswers<R>(List<R> answers, List<String> failures) {
     var text = String.valueOf(status.getDescription());
     return switch (status.getCode()) {
       case PERMISSION_DENIED -> throw new CairnException(ErrorCode.REQUEST_FAILED, text, failure);
-      case UNIMPLEMENTED -> "it is of release 0.4 or earlier";
+
       case DEADLINE_EXCEEDED -> "it does not respond";
       default -> StatusText.of(status);
     };

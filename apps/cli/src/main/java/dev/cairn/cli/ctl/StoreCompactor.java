@@ -30,10 +30,8 @@ record StoreCompactor(long id, Channel channel, Duration timeout) {
   }
 
   private String describe(Status status) {
-    return status.getCode() == Status.Code.UNIMPLEMENTED
-        ? "store %d runs a version that cannot compact on demand; upgrade it".formatted(id)
-        : "store %d at %s: %s: %s"
-            .formatted(id, channel.authority(), status.getCode(), status.getDescription());
+    return "store %d at %s: %s: %s"
+        .formatted(id, channel.authority(), status.getCode(), status.getDescription());
   }
 
   private long fileBytes(String family) {

@@ -2,13 +2,11 @@ package dev.cairn.cli.ctl;
 
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.net.access.CertificateNames;
 import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.net.revocation.RevocationRoute;
 import dev.cairn.net.revocation.RevokedKeys;
 import dev.cairn.net.status.TlsRoute;
 import dev.cairn.rpc.channel.HostPort;
-import dev.cairn.rpc.tls.KeyHashes;
 import dev.cairn.tools.io.ErrorLine;
 import dev.cairn.tools.io.PdHttpClient;
 import java.io.IOException;
@@ -73,15 +71,9 @@ record TlsRoutesClient(
     }
   }
 
-  /// The keys of the server's certificate and CAs. Release 0.3 shows only the first, in its
-  /// handshake.
+  /// The keys of the server's certificate and CAs.
   Set<String> keysInUse() {
-    var response = send("GET", TlsRoute.PATH, null);
-    var shown = CertificateNames.peerCertificate(response.sslSession().orElse(null));
-    if (response.statusCode() == 404 && shown != null) {
-      return Set.of(KeyHashes.of(shown));
-    }
-    var loaded = PdHttpClient.parse(body(response));
+    var loaded = PdHttpClient.parse(body(send("GET", TlsRoute.PATH, null)));
     var keys = new HashSet<String>();
     keys.add(loaded.at("/certificate/key").asText());
     loaded.path("authorities").forEach(authority -> keys.add(authority.asText()));
@@ -111,10 +103,6 @@ record TlsRoutesClient(
     if (response.statusCode() == 200) {
       return response.body();
     }
-    throw new CairnException(
-        ErrorCode.REQUEST_FAILED,
-        response.statusCode() == 404
-            ? "its release cannot revoke certificates; upgrade it"
-            : ErrorLine.joinLines(response.body()));
+    throw new CairnException(ErrorCode.REQUEST_FAILED, ErrorLine.joinLines(response.body()));
   }
 }

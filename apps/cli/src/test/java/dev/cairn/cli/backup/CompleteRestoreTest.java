@@ -147,9 +147,7 @@ final class CompleteRestoreTest {
   }
 
   private static List<Definition> definitions(RestoreFixture cluster) {
-    return PdClient.await(definitionsOf(cluster).get(ByteString.EMPTY))
-        .orElseThrow()
-        .getDefinitionsList();
+    return PdClient.await(definitionsOf(cluster).get(ByteString.EMPTY)).getDefinitionsList();
   }
 
   private static DefinitionsClient definitionsOf(RestoreFixture cluster) {

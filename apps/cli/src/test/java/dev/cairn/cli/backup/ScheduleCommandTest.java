@@ -9,6 +9,7 @@ import dev.cairn.backup.cluster.BackupScheduleClient.State;
 import dev.cairn.backup.cluster.LogTaskAdmin;
 import dev.cairn.backup.format.FlushManifest;
 import dev.cairn.backup.format.FullManifest;
+import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.format.LogHeader;
 import dev.cairn.backup.restore.LogBackupIndex;
 import dev.cairn.backup.schedule.BackupSchedule;
@@ -485,5 +486,24 @@ final class ScheduleCommandTest {
     var id = Long.toString(PdClient.await(cluster.connection().pd().clusterId()));
     assertThat(restore(Exit.FAILED, "a/", "latest")).contains("--cluster-id", id);
     assertThat(restore(Exit.OK, "a/", "latest", "--cluster-id=" + id)).contains(" 1 keys");
+  }
+
+  record Newer(int version) {}
+
+  @Test
+  void aBackupOfANewerVersionOutlastsItsRetention() throws IOException {
+    set();
+    var newer = lastBackup();
+    Files.write(newer.resolve(FullManifest.NAME), JsonFile.encode(new Newer(2)));
+    var data = firstFile(newer.resolve("data"));
+
+    set("--interval=1s", "--retention=1s", "--flush-interval=2s");
+    await(() -> !lastBackup().equals(newer));
+    var later = lastBackup();
+    await(() -> !Files.exists(later));
+
+    assertThat(data).exists();
+    assertThat(status().at("/last_failure/message").asText())
+        .contains("neither used nor deleted", "backup format version 2");
   }
 }

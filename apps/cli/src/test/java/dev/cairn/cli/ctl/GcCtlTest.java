@@ -99,7 +99,7 @@ final class GcCtlTest {
             .addPeers(Peer.newBuilder().setId(3).setStoreId(1));
     pd.bootstrap(
         BootstrapRequest.newBuilder().setHeader(header).setStore(store).setRegion(region).build());
-    store.setCairnSupportedLevel(2).setCairnMarkedLevel(2);
+    store.setCairnSupportedLevel(3).setCairnMarkedLevel(3);
     pd.putStore(PutStoreRequest.newBuilder().setHeader(header).setStore(store).build());
     try (var http = JsonHttpClient.local(Duration.ofMinutes(1))) {
       var uri = URI.create("http://" + address + "/pd/api/v2/keyspaces");

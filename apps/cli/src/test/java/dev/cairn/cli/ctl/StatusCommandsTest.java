@@ -1,10 +1,8 @@
 package dev.cairn.cli.ctl;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import com.sun.net.httpserver.HttpServer;
 import dev.cairn.cli.Main;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.embedded.EmbeddedCluster;
@@ -12,8 +10,6 @@ import dev.cairn.net.port.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.Tag;
@@ -49,33 +45,6 @@ final class StatusCommandsTest {
       assertThat(run("context --clear")).contains("no context");
     } finally {
       System.setProperty("user.home", realHome);
-    }
-  }
-
-  @Test
-  void statusCannotTellWhatAnEarlierReleaseSurvives() throws IOException {
-    var overview =
-        """
-        {"verdict": "healthy", "reasons": [], "stores": {"total": 3, "healthy": 3},
-         "pds": {"total": 1, "healthy": 1}, "regions": {"total": 1}, "writeFences": []}
-        """
-            .getBytes(UTF_8);
-    var pd = HttpServer.create(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0), 0);
-    pd.createContext(
-        "/dashboard/api/overview",
-        exchange -> {
-          try (exchange) {
-            exchange.sendResponseHeaders(200, overview.length);
-            exchange.getResponseBody().write(overview);
-          }
-        });
-    pd.start();
-    try {
-      assertThat(run("status --pd 127.0.0.1:" + pd.getAddress().getPort()))
-          .startsWith("0 ")
-          .contains("last backup  unknown", "Cannot tell which losses the cluster survives");
-    } finally {
-      pd.stop(0);
     }
   }
 

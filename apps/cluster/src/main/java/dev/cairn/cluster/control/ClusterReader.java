@@ -27,8 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 
-/// Reads the [ClusterState] from PD and from each server's `/ready`. It uses only routes that
-/// release 0.2 has too.
+/// Reads the [ClusterState] from PD and from each server's `/ready`.
 record ClusterReader(PdHttpClient pd, JsonHttpClient http) {
   static final String EVICTION = "evict-leader-scheduler";
   static final String RULE_GROUP = "cairn-edge";

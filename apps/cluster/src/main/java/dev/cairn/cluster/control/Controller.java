@@ -63,7 +63,8 @@ public final class Controller implements AutoCloseable {
     var cluster = readCluster();
     var instances = platform.inspect(cluster);
     try {
-      var settings = cluster.isKnown() ? differences(cluster) : List.<Setting>of();
+      boolean hasSettings = cluster.isKnown() && !new ReleaseCheck(pd).isLeaderTooOld();
+      var settings = hasSettings ? differences(cluster) : List.<Setting>of();
       return new Observation(
           topology.servers(), instances, cluster, settings.stream().map(Setting::step).toList());
     } catch (CairnException e) {
@@ -80,6 +81,10 @@ public final class Controller implements AutoCloseable {
   ///
   /// @param seen the latest observation
   public List<Finding> review(Observation seen) {
+    var tooOld = new ReleaseCheck(pd).refusal(seen.cluster());
+    if (tooOld.isPresent()) {
+      return List.of(new Finding(Finding.Kind.REFUSAL, null, "release", tooOld.get()));
+    }
     var settings = ServerSettings.read(topology, platform, seen);
     var findings = new ArrayList<>(new DataLayoutCheck(settings, seen).run());
     findings.addAll(new Locations(topology, platform::location, pd).refusals(settings, seen));

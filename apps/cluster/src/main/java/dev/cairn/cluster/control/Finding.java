@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /// What a person must know about a topology before it is applied.
 ///
-/// @param server whose setting it concerns; null for the backup schedule
-/// @param setting the dotted key of that server's setting
+/// @param server whose setting it concerns; null for the whole topology
+/// @param setting the dotted key of that server's setting, or of the topology
 public record Finding(Kind kind, @Nullable Server server, String setting, String text) {
   /// What a driver does with it.
   public enum Kind {
@@ -18,7 +18,7 @@ public record Finding(Kind kind, @Nullable Server server, String setting, String
   }
 
   static Finding ofBackup(Kind kind, String text) {
-    return new Finding(kind, null, "", text);
+    return new Finding(kind, null, "backup", text);
   }
 
   static Finding refusal(Server server, String setting, String text) {

@@ -34,10 +34,7 @@ record LeaderZoneSetting(String zone, PdHttpClient pd) {
   }
 
   private void set() {
-    if (pd.replication().leaderZone() == null) {
-      throw new CairnException(
-          ErrorCode.CONFIG_INVALID, "a leader zone needs release 0.5 or later");
-    }
+
     if (!zone.isEmpty() && !hasStore()) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID, "no store is in the leader zone '" + zone + "'");

@@ -1,7 +1,6 @@
 package dev.cairn.cluster.control;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.cluster.cert.CertificateDirectory;
 import dev.cairn.cluster.plan.ClusterState;
@@ -14,7 +13,6 @@ import dev.cairn.tools.io.ErrorLine;
 import dev.cairn.tools.io.PdHttpClient;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -25,7 +23,6 @@ import java.util.stream.Stream;
 /// Asks each server which certificates and which master key it has loaded. A delivered file is not
 /// yet in use, and the server may refuse it.
 public final class LoadedKeys {
-  private static final int NOT_FOUND = 404;
 
   private final Topology topology;
   private final PdHttpClient pd;
@@ -45,40 +42,21 @@ public final class LoadedKeys {
   }
 
   /// Empty once every wanted server reports the topology's certificate, CAs, encryption method and
-  /// master key; otherwise a [Step.Wait] or [Step.Blocked]. Ask before reporting [Step.Done]. A
-  /// release that reports nothing passes, unless it should encrypt.
+  /// master key; otherwise a [Step.Wait]. Ask before reporting [Step.Done].
   public Optional<Step> awaitTopology() {
     return first(
         topology.servers().stream()
-            .map(server -> checkCertificates(server, false).or(() -> checkEncryption(server))));
+            .map(server -> checkCertificates(server).or(() -> checkEncryption(server))));
   }
 
   /// Empty once the next phase of a CA replacement is safe for the servers: all have reported the
-  /// directory's current files, also those that only PD lists. It is [Step.Blocked] for a release
-  /// that cannot report them.
+  /// directory's current files, also those that only PD lists.
   public Optional<Step> awaitAuthorities(ClusterState cluster) {
     if (!cluster.isKnown()) {
       return waitFor(cluster.outage());
     }
-    return first(topology.servers().stream().map(server -> checkCertificates(server, true)))
+    return first(topology.servers().stream().map(server -> checkCertificates(server)))
         .or(() -> checkUnmanaged(cluster));
-  }
-
-  /// Empty if the release of every server knows the role `proxy`, which came with the route `/tls`.
-  public Optional<Step> awaitProxySupport() {
-    return topology.withoutHttpServers().servers().stream()
-        .flatMap(server -> checkProxySupport(Target.of(server)).stream())
-        .min(Comparator.comparing(step -> step instanceof Step.Wait));
-  }
-
-  private Optional<Step> checkProxySupport(Target target) {
-    try {
-      return get(target, "/tls").isMissingNode()
-          ? tooOld(target, "work with HTTP servers")
-          : Optional.empty();
-    } catch (IOException e) {
-      return waitFor(target.name + " does not answer: " + e.getMessage());
-    }
   }
 
   /// The [MasterKey#id] that protects the server's data, for [Encryption#canOpen]. It is "" for
@@ -144,7 +122,7 @@ public final class LoadedKeys {
                 boolean isPd = other.kind() == Server.Kind.PD;
                 var address = isPd ? other.address() : statusAddress(other.id());
                 var target = new Target(other.key() + " (not managed here)", address, isPd);
-                return checkCertificates(target, certificates, certificates.names(), true);
+                return checkCertificates(target, certificates, certificates.names());
               }));
     } catch (CairnException e) {
       return waitFor(ErrorLine.of(e));
@@ -156,22 +134,20 @@ public final class LoadedKeys {
         pd.store(Long.parseLong(store)).store().statusAddress(), "an address from PD");
   }
 
-  private Optional<Step> checkCertificates(Server server, boolean mustReport) {
+  private Optional<Step> checkCertificates(Server server) {
     var certificates = topology.certificates();
     return certificates == null
         ? Optional.empty()
         : checkCertificates(
-            Target.of(server), certificates, List.of(Topology.certificateName(server)), mustReport);
+            Target.of(server), certificates, List.of(Topology.certificateName(server)));
   }
 
   /// @param names the certificates of which it must have one
   private Optional<Step> checkCertificates(
-      Target target, CertificateDirectory certificates, List<String> names, boolean mustReport) {
+      Target target, CertificateDirectory certificates, List<String> names) {
     try {
       var loaded = get(target, "/tls");
-      if (loaded.isMissingNode()) {
-        return mustReport ? tooOld(target, "report its certificates") : Optional.empty();
-      }
+
       var authorities =
           loaded
               .path("authorities")
@@ -196,9 +172,7 @@ public final class LoadedKeys {
     var target = Target.of(server);
     try {
       var loaded = get(target, "/encryption?summary");
-      if (loaded.isMissingNode()) {
-        return wanted.masterKey() == null ? Optional.empty() : tooOld(target, "encrypt");
-      }
+
       if (!loaded.path("method").asText().equals(wanted.method())) {
         return waitFor(target.name + " does not report the encryption method " + wanted.method());
       }
@@ -210,13 +184,10 @@ public final class LoadedKeys {
     }
   }
 
-  /// Returns a missing node if the server's release lacks the route.
   private JsonNode get(Target target, String route) throws IOException {
     var uri = http.uri(target.address, (target.isPd ? "/pd/api/v1" : "") + route);
     var response = http.send("GET", uri, null);
-    if (response.statusCode() == NOT_FOUND) {
-      return MissingNode.getInstance();
-    }
+
     if (response.statusCode() != 200) {
       throw new IOException("HTTP status " + response.statusCode());
     }
@@ -225,12 +196,6 @@ public final class LoadedKeys {
 
   private static Optional<Step> first(Stream<Optional<Step>> steps) {
     return steps.flatMap(Optional::stream).findFirst();
-  }
-
-  private static Optional<Step> tooOld(Target target, String ability) {
-    return Optional.of(
-        new Step.Blocked(
-            "the release of " + target.name + " cannot " + ability + "; upgrade it first"));
   }
 
   private static Optional<Step> waitFor(String reason) {

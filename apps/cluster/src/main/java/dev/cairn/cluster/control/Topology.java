@@ -247,7 +247,7 @@ public record Topology(
 
   private String rolesFile() {
     var values = new HashMap<>(Map.of(MEMBER, "\"member\"", ADMIN, "\"admin\""));
-    // Servers of release 0.3 do not start with this role.
+
     if (hasHttpServers()) {
       values.put(PROXY, "\"proxy\"");
     }

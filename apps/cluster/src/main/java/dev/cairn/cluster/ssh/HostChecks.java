@@ -57,7 +57,7 @@ public final class HostChecks {
           var server = finding.server();
           var location =
               server == null
-                  ? file.locate("backup")
+                  ? file.locate(finding.setting())
                   : file.lines().ofSetting(server, finding.setting());
           return Problem.error(location, HostText.escape(finding.text()));
         })

@@ -80,7 +80,8 @@ final class SettingsCheck {
       return List.of(
           Problem.warning(
               file.locate("release"),
-              "the release does not run on this machine, so each server's settings are checked only before its start: "
+              "the release does not run on this machine, so each server's settings are checked only"
+                  + " before its start: "
                   + HostText.line(ErrorLine.of(e))));
     }
   }
@@ -142,11 +143,7 @@ final class SettingsCheck {
     var error =
         result.errors.isEmpty() ? "the release has refused the settings" : result.errors.getLast();
     if (!POSITION.matcher(error).find() && !printConfig(first.command(), "", "").succeeded) {
-      if (first.isHttp() && printConfig("pd", "", "").succeeded) {
-        return List.of(
-            Problem.error(
-                file.lines().ofServer(first, "host"), "HTTP servers need release 0.4 or later"));
-      }
+
       throw new IOException(String.join(" ", result.errors));
     }
     var keys = config.lines().map(line -> line.substring(0, line.indexOf(" = "))).toList();

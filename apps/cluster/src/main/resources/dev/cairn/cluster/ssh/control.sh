@@ -15,7 +15,7 @@
 #     login-environment     the variables of the SSH login, for a start by systemd
 #   removed/NAME.*/         the directories of removed servers
 # Each server has a supervisor, which restarts and stops it. Where possible, a systemd unit runs the supervisor.
-# A supervisor may be of an earlier release, so the files above are all that the other commands know about it.
+# A supervisor may be of the previous release, so the files above are all that the other commands know about it.
 set -euo pipefail
 shopt -s nullglob
 umask 077
@@ -122,7 +122,7 @@ do_supervise() {
   [[ $(<identity) != HTTP* ]] || command=http
   revision=$(<revision)
   use_revision "$revision"
-  # The launcher then kills a store that freezes. That of an earlier release ignores this.
+  # The launcher then kills a store that freezes.
   export CAIRN_WATCHDOG=${CAIRN_WATCHDOG:-on}
   ulimit -n "$(ulimit -Hn)" || true
   set +e
@@ -157,7 +157,7 @@ supervise_orphan() {
   ! has_unit "${PWD##*/}" && flock --wait 5 9 && do_supervise
 }
 
-# The installed script may be of an earlier release, so the new supervisor gets this one's functions.
+# The installed script may be of the previous release, so the new supervisor gets this one's functions.
 adopt_if_orphan() {
   is_orphan || return 0
   {

@@ -37,10 +37,8 @@ final class LeaderZoneSettingTest {
   }
 
   @Test
-  void anUnknownZoneOrAnOlderPdIsAnError() {
-    assertThat(difference(null, "")).isEmpty();
-    assertThatThrownBy(difference(null, "a").orElseThrow().change()::run)
-        .hasMessageContaining("release 0.5");
+  void anUnknownZoneIsAnError() {
+
     assertThatThrownBy(difference("", "x").orElseThrow().change()::run)
         .hasMessageContaining("no store is in");
   }

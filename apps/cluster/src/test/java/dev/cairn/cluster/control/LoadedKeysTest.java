@@ -96,15 +96,8 @@ final class LoadedKeysTest {
   }
 
   @Test
-  void anEarlierReleasePassesUnlessItMustEncryptOrChangeItsCa() {
-    assertThat(keys().awaitTopology()).isEmpty();
-    assertThat(keys().awaitAuthorities(KNOWN)).containsInstanceOf(Step.Blocked.class);
-    encrypt("aes256-ctr", "a");
-    assertThat(keys().awaitTopology()).containsInstanceOf(Step.Blocked.class);
-  }
-
-  @Test
   void theMethodAndTheMasterKeyMustBeTheWantedOnes() {
+    servers.keySet().forEach(this::reload);
     servers
         .values()
         .forEach(server ->

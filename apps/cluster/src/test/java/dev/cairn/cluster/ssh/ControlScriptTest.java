@@ -195,22 +195,6 @@ final class ControlScriptTest {
   }
 
   @Test
-  void aSupervisorOfTheLastReleaseIsUnderstood() throws IOException {
-    host.installReleasedScript();
-    host.start("s0");
-    host.installCurrentScript();
-
-    host.succeed("lock");
-    assertThat(host.state("s0")).isEqualTo("RUNNING");
-    assertThat(store.resolve("adopted")).doesNotExist();
-    host.succeed("stop", "s0");
-    host.awaitState("s0", "STOPPED");
-    host.succeed("start", "s0");
-
-    host.awaitEvents("s0", "start", "term", "start");
-  }
-
-  @Test
   void maintenanceLastsThroughABootAndAStopUntilAStart() throws IOException {
     host.start("s0");
 

@@ -113,20 +113,11 @@ final class ScriptHost {
     return ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
   }
 
-  /// Replaces the installed script with that of release 0.3.
-  void installReleasedScript() throws IOException {
-    Files.writeString(root.resolve("control"), releasedScript());
-  }
-
   /// Replaces the installed script as the command does, which leaves running supervisors alone.
   void installCurrentScript() throws IOException {
     var script = Resources.getResource(SshHosts.class, "control.sh");
     Files.deleteIfExists(root.resolve("control"));
     Files.writeString(root.resolve("control"), Resources.toString(script, UTF_8));
-  }
-
-  static String releasedScript() throws IOException {
-    return Resources.toString(Resources.getResource(ScriptHost.class, "control-0.3.sh"), UTF_8);
   }
 
   /// Starts a command, whose input stays open.

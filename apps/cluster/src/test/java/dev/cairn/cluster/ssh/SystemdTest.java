@@ -150,53 +150,6 @@ final class SystemdTest {
     }
   }
 
-  @Test
-  void serversOfTheLastReleaseMoveToTheirUnitsOneAtATime() throws IOException {
-    host.run("loginctl enable-linger cairn");
-    useTopology("cairn", "/srv/cairn");
-    installAsTheLastReleaseDid();
-    host.boot();
-    awaitEvents("s1", "start");
-    awaitEvents("s2", "start");
-
-    try (var platform = new SshPlatform(file, true)) {
-      assertThat(problems(platform))
-          .filteredOn(line -> line.contains("outside systemd"))
-          .hasSize(2);
-      platform.stop(server("s1"));
-      awaitStates(platform, Instance.State.STOPPED, Instance.State.RUNNING);
-      platform.start(server("s1"), "");
-    }
-    awaitLogout();
-    awaitEvents("s1", "start", "term", "start");
-    awaitEvents("s2", "start");
-
-    host.boot();
-    awaitEvents("s1", "start", "term", "start", "start");
-    awaitEvents("s2", "start", "start");
-    assertThat(host.run("cat /proc/%s/cgroup".formatted(pid("s1")))).contains("cairn-s1-");
-    assertThat(host.run("cat /proc/%s/cgroup".formatted(pid("s2"))))
-        .contains("cairn-cluster.service");
-  }
-
-  /// Two servers, the script of release 0.3, and its unit for the whole host.
-  private void installAsTheLastReleaseDid() throws IOException {
-    var installer = new ScriptHost(Files.createDirectories(host.local("/srv/cairn")));
-    installer.installReleasedScript();
-    for (var name : List.of("s1", "s2")) {
-      var directory = installer.install("STORE", name);
-      Files.writeString(directory.resolve("identity"), server(name).encode());
-      Files.createFile(directory.resolve("enabled"));
-    }
-    Files.writeString(home.resolve("unit"), SystemdHost.resource("cairn-cluster-0.3.service"));
-    host.run(
-        """
-        chown -R cairn /srv/cairn
-        cp /mnt/unit /etc/systemd/system/cairn-cluster.service
-        systemctl enable cairn-cluster
-        """);
-  }
-
   private void useTopology(String user, String directory) {
     var text =
         """

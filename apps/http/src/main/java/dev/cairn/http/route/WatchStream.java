@@ -1,7 +1,7 @@
 package dev.cairn.http.route;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.cairn.base.error.ReleasedMessages;
+import dev.cairn.base.format.TikvErrorTexts;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.ChangeSet;
 import dev.cairn.client.Watch;
@@ -74,8 +74,7 @@ public record WatchStream(
   private static ApiException classify(RuntimeException cause) {
     var failure = ApiException.of(cause);
     var message = String.valueOf(failure.getMessage());
-    return failure.error() == ApiError.REJECTED
-            && message.contains(ReleasedMessages.BELOW_SAFE_POINT)
+    return failure.error() == ApiError.REJECTED && message.contains(TikvErrorTexts.BELOW_SAFE_POINT)
         ? passedByGc()
         : failure;
   }

@@ -3,19 +3,16 @@ package dev.cairn.sim.node;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.raft.Message;
 
-/// How a process takes part in the agreement on leases. Older releases and mutants run the current
-/// code, with the lease in their messages rewritten.
+/// How a process takes part in the agreement on leases. Mutants run the current code, with the
+/// lease in their messages rewritten.
 enum LeaseProtocol {
   CURRENT,
-  /// As a store of release 0.2: it announces its lease, but takes it without a promise and
-  /// withholds its vote only for its own election timeout.
+  /// [Mutant#OWN_TIMEOUT_ONLY].
   WITHOUT_PROMISES,
-  /// As a store of release 0.1, or a PD member of 0.1 or 0.2.
+  /// [Mutant#LEASE_TOO_LONG].
   UNANNOUNCED,
   /// [Mutant#LEASE_NOT_AWAITED].
-  UNDERSTATED,
-  /// [Mutant#PROMISE_ASSUMED].
-  PROMISE_ASSUMED;
+  UNDERSTATED;
 
   /// The message as it leaves the process.
   GroupMessage outgoing(GroupMessage message) {
@@ -24,7 +21,7 @@ enum LeaseProtocol {
     }
     boolean isHeartbeat = raft.message() instanceof Message.Heartbeat;
     return switch (this) {
-      case CURRENT, PROMISE_ASSUMED -> message;
+      case CURRENT -> message;
       case WITHOUT_PROMISES -> isHeartbeat ? message : raft.withLease(0);
       case UNANNOUNCED -> raft.withLease(0);
       case UNDERSTATED -> isHeartbeat ? raft.withLease(1) : message;
@@ -39,8 +36,8 @@ enum LeaseProtocol {
     if (raft.message() instanceof Message.HeartbeatReply) {
       return raft.withLease(Integer.MAX_VALUE);
     }
-    boolean makesPromises = this == UNDERSTATED || this == PROMISE_ASSUMED;
+
     long timeoutMillis = timers.tick().multipliedBy(timers.electionTicks() - 1L).toMillis();
-    return makesPromises || raft.leaseMillis() < timeoutMillis ? message : raft.withLease(0);
+    return this == UNDERSTATED || raft.leaseMillis() < timeoutMillis ? message : raft.withLease(0);
   }
 }

@@ -12,7 +12,7 @@ public enum Mutant {
   /// Heartbeats announce a lease of 1 ms.
   LEASE_NOT_AWAITED("followers vote as soon as their connection to the leader breaks"),
   OWN_TIMEOUT_ONLY("a voter waits only for its own election timeout, not for the leader's lease"),
-  PROMISE_ASSUMED("a leader's lease relies on voters of an older release, which promise nothing"),
+
   VOTE_NOT_PERSISTED("votes are not persisted"),
   APPLIED_AHEAD_OF_DATA("a crash keeps the applied index but loses the applied data"),
   SNAPSHOT_WITHOUT_TAIL("snapshot files lack their last key"),

@@ -120,7 +120,7 @@ public final class PdNode implements RaftEndpoint {
 
   /// Starts a process on the existing disk contents.
   public void start() {
-    timers = cluster.timerSource().forPd(machine.number());
+    timers = cluster.timerSource().forPd();
     cluster.trace().event(machine.name(), Kind.START, 0, 0, timers.toString());
     var process = machine.start(this::onFatal);
     var started = new Incarnation(process);

@@ -233,12 +233,6 @@ public final class SimulatedCluster {
     timerSource.mix(timerRandom);
   }
 
-  /// Gives the first store a lease that outlasts the election timeout of the others, which run an
-  /// older release. Call it before [#start].
-  public void upgradeOnlyFirstStore() {
-    timerSource.upgradeOnlyFirstStore();
-  }
-
   TimerSource timerSource() {
     return timerSource;
   }

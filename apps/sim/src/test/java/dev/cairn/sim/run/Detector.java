@@ -76,8 +76,7 @@ enum Detector {
       case NONE -> throw new IllegalArgumentException("NONE is not a mutant");
       case ACK_BEFORE_QUORUM, STALE_READ_AFTER_TRANSFER, ETCD_WITHOUT_LEASE ->
           EnumSet.of(LINEARIZABLE);
-      case LEASE_TOO_LONG, LEASE_NOT_AWAITED, OWN_TIMEOUT_ONLY, PROMISE_ASSUMED ->
-          EnumSet.of(LEASES);
+      case LEASE_TOO_LONG, LEASE_NOT_AWAITED, OWN_TIMEOUT_ONLY -> EnumSet.of(LEASES);
       case VOTE_NOT_PERSISTED -> EnumSet.of(VOTE_STORED);
       case APPLIED_AHEAD_OF_DATA, SNAPSHOT_WITHOUT_TAIL, INGEST_WITHOUT_FILE, EPOCH_NOT_CHECKED ->
           EnumSet.of(EQUAL_DATA);

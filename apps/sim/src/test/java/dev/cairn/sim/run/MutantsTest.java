@@ -61,7 +61,7 @@ final class MutantsTest {
           new Bound(
               60,
               Set.of(FaultKind.PARTITION, FaultKind.ONE_WAY, FaultKind.RESET, FaultKind.TRANSFER));
-      case PROMISE_ASSUMED -> new Bound(20, Set.of(FaultKind.PARTITION, FaultKind.TRANSFER));
+
       case VOTE_NOT_PERSISTED -> new Bound(10, Set.of(FaultKind.KILL));
       case APPLIED_AHEAD_OF_DATA -> new Bound(10, Set.of(FaultKind.POWER, FaultKind.KILL));
       case SNAPSHOT_WITHOUT_TAIL -> new Bound(10, Set.of(FaultKind.WIPE, FaultKind.MEMBERSHIP));
@@ -126,7 +126,7 @@ final class MutantsTest {
           CLEANUP_UNCHECKED,
           CHECKPOINT_AHEAD_OF_DATA ->
           2;
-      case PROMISE_ASSUMED, TSO_RESET, NEVER_WAKES, TRANSFER_WAITS_FOR_LEADER, ROLLBACK_LOST -> 3;
+      case TSO_RESET, NEVER_WAKES, TRANSFER_WAITS_FOR_LEADER, ROLLBACK_LOST -> 3;
       case BREAK_AFTER_EFFECT -> 4;
       case INGEST_WITHOUT_FILE, BREAKS_FORGOTTEN, SHED_BUT_APPLIED -> 5;
       case LOCKS_LEFT_BEHIND, ABANDONED_BREAK_DROPPED, LOG_IGNORES_BREAKS -> 6;

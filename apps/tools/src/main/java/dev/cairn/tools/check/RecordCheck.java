@@ -15,7 +15,6 @@ import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.RegionLocation;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.rpc.placement.PdClient;
-import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -58,7 +57,6 @@ final class RecordCheck {
   private final boolean repairs;
   private final Consumer<String> notes;
   private final ConcurrentLinkedQueue<Problem> problems = new ConcurrentLinkedQueue<>();
-  private final AtomicLong unsupported = new AtomicLong();
 
   /// @param notes receives each repaired key, on any thread
   RecordCheck(
@@ -84,11 +82,7 @@ final class RecordCheck {
       });
     }
     ParallelRunner.run(tasks, PARALLELISM);
-    if (unsupported.get() > 0) {
-      notes.accept(
-          "warning: the records of %d Regions were not checked, because their leaders run release 0.4 or earlier"
-              .formatted(unsupported.get()));
-    }
+
     return problems.stream().sorted(Comparator.comparingLong(Problem::region)).toList();
   }
 
@@ -109,12 +103,9 @@ final class RecordCheck {
         start = page.getNextKey();
       } while (!start.isEmpty());
     } catch (CairnException e) {
-      if (!repairs && Status.fromThrowable(e).getCode() == Status.Code.UNIMPLEMENTED) {
-        unsupported.incrementAndGet();
-      } else {
-        problems.add(
-            new Problem(Problem.Kind.RECORDS_NOT_CHECKED, region.id(), 0, name + e.getMessage()));
-      }
+
+      problems.add(
+          new Problem(Problem.Kind.RECORDS_NOT_CHECKED, region.id(), 0, name + e.getMessage()));
     }
     if (count > 0) {
       problems.add(

@@ -29,8 +29,7 @@ import kvproto.pdpb.PDGrpc;
 
 /// Asks the servers themselves whether they enforce one revision of the fences. Single use.
 ///
-/// A store that registers after the stores were listed asks PD before it takes writes. So each PD
-/// member must know of fences too, since it may be the leader then.
+/// A store that registers after the stores were listed asks PD before it takes writes.
 final class FenceEnforcement {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration PAUSE_FIRST = Duration.ofMillis(5);
@@ -42,16 +41,10 @@ final class FenceEnforcement {
   /// The servers that have not confirmed, with the last reason.
   private final Map<Server<?>, String> pending = new LinkedHashMap<>();
 
-  private final List<String> tooOld = new ArrayList<>();
-
   /// @param ask sends the question, with a timeout
-  /// @param isTooOld whether the response comes from a release without fences
   /// @param isConfirmed whether it ends the wait for this server
   private record Server<R>(
-      String name,
-      Function<Duration, ListenableFuture<R>> ask,
-      Predicate<R> isTooOld,
-      Predicate<R> isConfirmed) {}
+      String name, Function<Duration, ListenableFuture<R>> ask, Predicate<R> isConfirmed) {}
 
   FenceEnforcement(ClusterConnection connection, FenceSet fences) {
     this.connection = connection;
@@ -91,13 +84,7 @@ final class FenceEnforcement {
     pending.keySet().removeIf(server -> !names.test(server.name()));
     for (var pause = PAUSE_FIRST; ; pause = min(pause.multipliedBy(2), PAUSE_MAX)) {
       askAll();
-      if (!tooOld.isEmpty()) {
-        throw new WriteFenceException(
-            Kind.UNSUPPORTED,
-            "these servers are of a release without write fences, and need an upgrade: "
-                + String.join(", ", tooOld),
-            null);
-      }
+
       if (pending.isEmpty() || deadline.remaining().compareTo(pause) <= 0) {
         return;
       }
@@ -117,7 +104,6 @@ final class FenceEnforcement {
         timeout ->
             connection.call(
                 store.getAddress(), StoreFencesGrpc.getSyncFencesMethod(), request, timeout),
-        response -> false,
         response -> response.getEnforcedRevision() >= fences.getRevision());
   }
 
@@ -131,7 +117,6 @@ final class FenceEnforcement {
                 PDGrpc.getGetMembersMethod(),
                 GetMembersRequest.getDefaultInstance(),
                 timeout),
-        response -> !response.getCairnHasFences(),
         response -> true);
   }
 
@@ -149,9 +134,7 @@ final class FenceEnforcement {
   private <R> void record(Server<R> server, Future<R> answer) {
     try {
       var response = answer.get();
-      if (server.isTooOld().test(response)) {
-        tooOld.add(server.name());
-      } else if (server.isConfirmed().test(response)) {
+      if (server.isConfirmed().test(response)) {
         pending.remove(server);
       } else {
         pending.put(server, "it has not finished its earlier writes");
@@ -160,13 +143,10 @@ final class FenceEnforcement {
       throw Futures.interrupted(e);
     } catch (ExecutionException e) {
       var status = Status.fromThrowable(e);
-      switch (status.getCode()) {
-        case UNIMPLEMENTED -> tooOld.add(server.name());
-        case PERMISSION_DENIED ->
-            throw new WriteFenceException(
-                Kind.DENIED, server.name() + ": " + StatusText.of(status), e);
-        default -> pending.put(server, StatusText.of(status));
+      if (status.getCode() == Status.Code.PERMISSION_DENIED) {
+        throw new WriteFenceException(Kind.DENIED, server.name() + ": " + StatusText.of(status), e);
       }
+      pending.put(server, StatusText.of(status));
     }
   }
 

@@ -12,8 +12,7 @@ public final class WriteFenceException extends CairnException {
 
   /// Why the call failed.
   public enum Kind {
-    /// A PD member or store is of a release without fences.
-    UNSUPPORTED,
+
     /// The caller's role may not do this. Nothing has changed.
     DENIED,
     /// The fence does not have the expected version. Nothing has changed.

@@ -63,8 +63,7 @@ public final class WriteFences {
   /// has answered the writes that it admitted before. A transaction whose keys were all prewritten
   /// can still commit. Needs the role viewer.
   ///
-  /// It fails with UNSUPPORTED if any server is too old, so a call before the first [#put] tells
-  /// whether the cluster can be fenced. Even if it fails, the stores that answer have been told.
+  /// Even if it fails, the stores that answer have been told.
   public void awaitEnforced(Duration timeout) {
     awaitEnforced(timeout, Set.of());
   }
@@ -74,8 +73,7 @@ public final class WriteFences {
     new FenceEnforcement(connection, fenceSet()).await(timeout, unreachable);
   }
 
-  /// The names of the servers that do not answer within the timeout. It fails with UNSUPPORTED if
-  /// one that answers is too old.
+  /// The names of the servers that do not answer within the timeout.
   public Set<String> findUnreachable(Duration timeout) {
     return FenceEnforcement.findUnreachable(connection, timeout, name -> true);
   }
@@ -113,12 +111,7 @@ public final class WriteFences {
     try {
       return connection.awaitPd(connection.pd().call(call), connection.timeout());
     } catch (CairnException e) {
-      var code = Status.fromThrowable(e).getCode();
-      if (code == Status.Code.UNIMPLEMENTED) {
-        throw new WriteFenceException(
-            Kind.UNSUPPORTED, "PD's leader is of a release without write fences; upgrade it", e);
-      }
-      if (code == Status.Code.PERMISSION_DENIED) {
+      if (Status.fromThrowable(e).getCode() == Status.Code.PERMISSION_DENIED) {
         throw new WriteFenceException(Kind.DENIED, String.valueOf(e.getMessage()), e);
       }
       throw e;

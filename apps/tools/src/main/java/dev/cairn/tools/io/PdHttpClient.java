@@ -3,9 +3,9 @@ package dev.cairn.tools.io;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.base.error.ReleasedMessages;
 import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.net.json.Json;
 import dev.cairn.net.pdapi.KeyspaceResponse;
@@ -26,6 +26,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpResponse.BodySubscribers;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -138,6 +139,13 @@ public final class PdHttpClient {
     return get("/members", MembersResponse.class);
   }
 
+  /// Creates an enabled keyspace with this id.
+  public KeyspaceResponse createKeyspace(int id, String name, Map<String, String> config) {
+    var body = JsonNodeFactory.instance.objectNode().put("name", name);
+    config.forEach(body.putObject("config")::put);
+    return send("POST", KeyspaceResponse.ROUTE + "/id/" + id, body, KeyspaceResponse.class);
+  }
+
   public List<KeyspaceResponse> keyspaces() {
     return get(KeyspaceResponse.ROUTE, KeyspaceResponse.Page.class).keyspaces();
   }
@@ -180,8 +188,7 @@ public final class PdHttpClient {
         // A member that has no leader, or gets no response from it, answers in plain text.
         if (response.statusCode() >= 500 && !response.body().startsWith("\"")) {
           isForwarded =
-              response.headers().firstValue(JsonHttpClient.NOT_FORWARDED_HEADER).isEmpty()
-                  && !response.body().startsWith(ReleasedMessages.NO_PD_LEADER);
+              response.headers().firstValue(JsonHttpClient.NOT_FORWARDED_HEADER).isEmpty();
           throw new IOException(ErrorLine.joinLines(response.body()));
         }
         var parsed = Json.MAPPER.readTree(response.body());

@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /// The revoked keys of one cluster. Its methods block, and throw `CairnException`.
 public interface ClusterRevocations extends AutoCloseable {
-  /// Those that PD has. Empty if it asks for no certificates, or its release cannot revoke any.
+  /// Those that PD has. Empty if it asks for no certificates.
   Optional<RevokedKeys> list();
 
   /// Sends `keys` to every server. Returns why some have not confirmed; those also ask PD.

@@ -10,7 +10,6 @@ import dev.cairn.client.error.RejectedException;
 import dev.cairn.rpc.placement.FunctionCatalogClient;
 import dev.cairn.rpc.placement.PdClient;
 import dev.cairn.tools.io.ErrorLine;
-import dev.cairn.tools.io.KeyspaceCreator;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -126,8 +125,7 @@ final class DefinitionCopy {
   private static void compareFunctionsAndQuotas(Replication replication) {
     var current = replication.standby().definitions();
     var copies = byName(current);
-    var originals =
-        replication.primary().findDefinitions().map(DefinitionCopy::byName).orElse(copies);
+    var originals = byName(replication.primary().definitions());
     for (var name : Sets.union(originals.keySet(), copies.keySet())) {
       if (!Objects.equals(originals.get(name), copies.get(name))
           && storedId(name, current).isPresent()) {
@@ -201,7 +199,7 @@ final class DefinitionCopy {
       claim.requireCurrent();
       boolean isReserved = PdClient.await(standby.definitionsClient().reserveKeyspaceIds(floor));
       if (!isReserved) {
-        caveats.add("the standby may reuse keyspace ids of the primary until its PD is upgraded");
+        caveats.add("the standby may reuse keyspace ids of the primary");
       }
     }
   }
@@ -210,16 +208,15 @@ final class DefinitionCopy {
   private void create(KeyspaceMeta original) {
     var name = original.getName();
     var config = original.getConfigMap();
-    var creator = new KeyspaceCreator(standby.pdHttp());
+
     boolean keepsId =
-        creator.canChooseIds()
-            && standby.definitions().getKeyspacesList().stream()
-                .noneMatch(other -> other.getId() == original.getId());
+        standby.definitions().getKeyspacesList().stream()
+            .noneMatch(other -> other.getId() == original.getId());
     change(
         "created keyspace " + name,
         () -> {
           if (keepsId) {
-            var _ = creator.create(original.getId(), name, config);
+            var _ = standby.pdHttp().createKeyspace(original.getId(), name, config);
           } else {
             send("POST", "", withConfig(config).put("name", name));
           }
@@ -272,12 +269,7 @@ final class DefinitionCopy {
   }
 
   private void copyFunctionsAndQuotas() {
-    var listed = replication.primary().findDefinitions();
-    if (listed.isEmpty()) {
-      caveats.add("functions and quotas are not copied: the primary's PD cannot list them");
-      return;
-    }
-    var originals = byName(listed.get());
+    var originals = byName(replication.primary().definitions());
     var current = standby.definitions();
     var copies = byName(current);
 
@@ -295,17 +287,15 @@ final class DefinitionCopy {
 
   /// Names a function or quota of the standby that a run would delete.
   static Optional<String> findExtra(Replication replication) {
-    var copies =
-        replication.standby().findDefinitions().map(DefinitionCopy::byName).orElse(Map.of());
-    return copies.isEmpty()
-        ? Optional.empty()
-        : replication
-            .primary()
-            .findDefinitions()
-            .map(DefinitionCopy::byName)
-            .flatMap(originals ->
-                copies.keySet().stream().filter(name -> !originals.containsKey(name)).findFirst())
-            .map(Name::toString);
+    var copies = byName(replication.standby().definitions());
+    if (copies.isEmpty()) {
+      return Optional.empty();
+    }
+    var originals = byName(replication.primary().definitions());
+    return copies.keySet().stream()
+        .filter(name -> !originals.containsKey(name))
+        .findFirst()
+        .map(Name::toString);
   }
 
   private static Map<Name, String> byName(GetDefinitionsResponse all) {
@@ -336,9 +326,7 @@ final class DefinitionCopy {
     claim.requireCurrent();
     var definition = Definition.newBuilder().setKind(name.kind).setId(id).setValue(value).build();
     var refusals =
-        PdClient.await(standby.definitionsClient().put(List.of(definition)))
-            .orElseThrow()
-            .getRefusalsList();
+        PdClient.await(standby.definitionsClient().put(List.of(definition))).getRefusalsList();
     refusals.forEach(refusal -> omissions.add("a definition is not copied: " + refusal));
     if (refusals.isEmpty()) {
       replication.reports().accept("copied " + name);

@@ -225,7 +225,7 @@ public final class ForcedCutOver {
     var warnings = new ArrayList<String>();
     if (last.heartbeat() == null && !sharesTimestamps) {
       warnings.add(
-          "a replicator of release 0.3 does not record the primary's time, so new timestamps are"
+          "the replicator has not recorded the primary's time, so new timestamps are"
               + " only known to exceed those in the standby's data");
     }
     warnings.add(

@@ -150,7 +150,8 @@ public final class PlannedCutOver {
     }
     var warning =
         fact
-            + ". A store enforces its cluster's fence once it starts or reaches PD. If one is of release 0.3 or may be running without PD, keep clients away from it";
+            + ". A store enforces its cluster's fence once it starts or reaches PD. If one may be"
+            + " running without PD, keep clients away from it";
     replication.reports().accept("cairn: " + warning);
     promotion.warn(warning);
   }

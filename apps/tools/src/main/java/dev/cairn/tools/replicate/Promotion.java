@@ -137,13 +137,14 @@ final class Promotion {
     var keys = standby.client(standby.keyspace()).txn().context().codec().storedRange();
     var breaks = new BreakClient(standby.connection().pd());
     boolean isRecorded =
-        PdDenials.orElse(breaks.startHistory(HistoryBreak.Cause.CUT_OVER, keys), false);
+        PdDenials.orElse(
+            breaks.startHistory(HistoryBreak.Cause.CUT_OVER, keys).thenApply(_ -> true), false);
     warn(
         "start the primary's watches again with a snapshot"
             + (isRecorded
                 ? ""
                 : ". The standby cannot recognise the primary's plain timestamps, since recording"
-                    + " the cut-over needs an admin certificate and a PD of release 0.4"));
+                    + " the cut-over needs an admin certificate "));
   }
 
   /// Records the break in history, and removes the standby's fence, which must not have changed.

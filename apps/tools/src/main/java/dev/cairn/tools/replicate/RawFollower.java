@@ -6,7 +6,6 @@ import dev.cairn.client.RawWatch;
 import dev.cairn.client.RawWatchOptions;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.feed.FeedGapException;
-import dev.cairn.client.feed.RawFeedReader;
 import dev.cairn.tools.io.ErrorLine;
 import java.time.Duration;
 import java.util.List;
@@ -24,8 +23,6 @@ final class RawFollower {
   private final RawKeys standby;
   private final RawApplier applier;
   private volatile String obstacle = "";
-  private boolean isRefused;
-  private long lastCheckpoint;
 
   /// Why the primary sends no raw keys; empty if it does.
   private volatile String refusal = "";
@@ -50,7 +47,8 @@ final class RawFollower {
       followed =
           followed.omitting(
               List.of(
-                  "request ids of function calls are not copied; upgrade the standby, and start the replicator again: "
+                  "request ids of function calls are not copied; upgrade the standby, and start the"
+                      + " replicator again: "
                       + standby.receiptRefusal()));
     }
     return refusal.isEmpty()
@@ -78,27 +76,14 @@ final class RawFollower {
         var watch =
             replication.retry(
                 () -> replication.primaryClient(keyspace).watchRaw(Range.all(), options))) {
-      while (!isRefused) {
+      while (refusal.isEmpty()) {
         poll(watch).ifPresent(applier::add);
-        onPolled(watch);
+        obstacle = refusal.isEmpty() ? watch.obstacle().orElse("") : "";
         if (!applier.isBusy()) {
           applier.flush();
         }
       }
     }
-  }
-
-  /// A watch waits for a store of an earlier release, and goes on once that is upgraded.
-  private void onPolled(RawWatch watch) {
-    var current = watch.obstacle().orElse("");
-    long reached = watch.checkpoint().orElse(0);
-    if (current.contains(RawFeedReader.STORE_TOO_OLD)) {
-      refusal = "a store of the primary refuses them, as " + RawFeedReader.STORE_TOO_OLD;
-    } else if (reached > lastCheckpoint && !isRefused) {
-      refusal = "";
-    }
-    lastCheckpoint = reached;
-    obstacle = refusal.isEmpty() ? current : "";
   }
 
   private Optional<RawChangeSet> poll(RawWatch watch) {
@@ -108,7 +93,7 @@ final class RawFollower {
       if (e.getCause() instanceof FeedGapException) {
         throw e;
       }
-      isRefused = true;
+
       refusal = ErrorLine.of(e);
       return Optional.empty();
     }

@@ -127,7 +127,7 @@ final class RawKeys implements RawApplier.Target {
     executor.await(commands.deleteRange(cursor(range)));
   }
 
-  /// The keys still go to stores that refuse receipts, as those of release 0.5 do.
+  /// The keys still go to stores that refuse receipts, as those of the previous release do.
   @Override
   public void writeReceipts(List<CallReceipt> receipts) {
     try {

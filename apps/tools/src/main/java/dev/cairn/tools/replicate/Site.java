@@ -2,7 +2,7 @@ package dev.cairn.tools.replicate;
 
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Comparators;
-import dev.cairn.base.error.ReleasedMessages;
+import dev.cairn.base.format.TikvErrorTexts;
 import dev.cairn.client.ApiVersion;
 import dev.cairn.client.CairnClient;
 import dev.cairn.client.CairnClientBuilder;
@@ -20,7 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -125,7 +124,7 @@ public final class Site implements AutoCloseable {
                 + " with 'cairn export' and 'cairn import'",
             e);
       }
-      if (message.contains(ReleasedMessages.API_V1_KEYS)) {
+      if (message.contains(TikvErrorTexts.API_V1_KEYS)) {
         return true;
       }
       throw e;
@@ -148,21 +147,10 @@ public final class Site implements AutoCloseable {
 
   /// PD's current keyspaces, functions, quotas and other definitions.
   GetDefinitionsResponse definitions() {
-    return findDefinitions()
-        .orElseThrow(() ->
-            new RejectedException(
-                "PD cannot list its keyspaces, functions and quotas; upgrade it, or name a"
-                    + " --keyspace",
-                null));
-  }
-
-  /// Empty if PD's release has none.
-  Optional<GetDefinitionsResponse> findDefinitions() {
     var known = definitions;
-    var found =
-        PdClient.await(definitionsClient().get(known.getDigest()))
-            .map(current -> current.getDigest().equals(known.getDigest()) ? known : current);
-    found.ifPresent(current -> definitions = current);
+    var current = PdClient.await(definitionsClient().get(known.getDigest()));
+    var found = current.getDigest().equals(known.getDigest()) ? known : current;
+    definitions = found;
     return found;
   }
 

@@ -148,7 +148,7 @@ final class TxnFollower {
   /// standby has moved on or was cut over.
   private boolean recordFailure(ReplicationState state, RejectedException failure) {
     if (failure.getCause() instanceof FeedGapException cause) {
-      // From servers of release 0.3, a resumed watch would not learn of this gap again.
+
       failUnlessMoved(state, ErrorLine.of(cause));
       return false;
     }

@@ -40,7 +40,7 @@ public record WriteTracking(ClusterConnection cluster, long id, KeyRange stored)
         if (status.getCode() == Status.Code.UNIMPLEMENTED) {
           throw new CairnException(
               ErrorCode.REQUEST_FAILED,
-              "a store of release 0.5 or earlier cannot tell which raw keys are written during an"
+              "a store of the previous release cannot tell which raw keys are written during an"
                   + " undo; upgrade all stores first",
               call.exceptionNow());
         }

@@ -83,11 +83,11 @@ final class PdHttpClientTest {
   }
 
   @Test
-  void aChangeThatWasNotForwardedIsKnownByTheHeaderOrByTheTextOfAnOlderPd() throws IOException {
+  void aChangeThatWasNotForwardedIsKnownByTheHeader() throws IOException {
     var caveat = "may have been applied";
     assertThat(failureOfAChange(new Reply(503, "cairn-not-forwarded", "other words")))
         .hasMessageNotContaining(caveat);
-    assertThat(failureOfAChange(reply(503, "no leader: retry"))).hasMessageNotContaining(caveat);
+
     assertThat(failureOfAChange(reply(503, "other words"))).hasMessageContaining(caveat);
   }
 }

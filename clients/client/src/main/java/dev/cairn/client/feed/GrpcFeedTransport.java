@@ -119,13 +119,7 @@ public final class GrpcFeedTransport implements FeedTransport {
         connection.stores().onWrongAddress(store);
       }
       deliveries.add(
-          new Delivery(
-              this,
-              null,
-              code == Status.Code.UNIMPLEMENTED
-                  ? "its release has no change feeds; upgrade it"
-                  : StatusText.of(status),
-              code == Status.Code.PERMISSION_DENIED));
+          new Delivery(this, null, StatusText.of(status), code == Status.Code.PERMISSION_DENIED));
     }
   }
 }

@@ -15,8 +15,6 @@ import kvproto.cdcpb.RawEvent;
 /// order, because a key has one subscription at a time, which starts no earlier than the last one
 /// ended. Not thread-safe.
 public final class RawFeedReader {
-  /// Ends the obstacle while a Region's leader is on a store of release 0.3.
-  public static final String STORE_TOO_OLD = "its release cannot watch raw keys; upgrade it";
 
   private static final Duration STEP = Duration.ofMillis(100);
 

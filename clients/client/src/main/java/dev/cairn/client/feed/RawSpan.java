@@ -1,12 +1,10 @@
 package dev.cairn.client.feed;
 
-import dev.cairn.base.error.ReleasedMessages;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.Target;
 import java.util.function.Consumer;
 import kvproto.cdcpb.ChangeDataRequest;
-import kvproto.cdcpb.Compatibility;
 import kvproto.cdcpb.Event;
 import kvproto.cdcpb.RawEvent;
 import kvproto.cdcpb.RawPosition;
@@ -61,13 +59,6 @@ final class RawSpan extends Span {
 
   private static boolean isUnknown(RawEvent.Change change) {
     return change.getKindCase() == RawEvent.Change.KindCase.KIND_NOT_SET;
-  }
-
-  @Override
-  String onRefused(Compatibility refusal) {
-    return refusal.getRequiredVersion().equals(ReleasedMessages.NO_RAW_FEED)
-        ? RawFeedReader.STORE_TOO_OLD
-        : super.onRefused(refusal);
   }
 
   @Override

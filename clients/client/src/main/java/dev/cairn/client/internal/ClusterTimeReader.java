@@ -33,10 +33,8 @@ public record ClusterTimeReader(
     return new ClusterTimeClient(pd)
         .get(retries)
         .exceptionallyCompose(failure -> {
-          // With roles, release 0.3 denies a method that it does not know to all but
-          // administrators.
           var code = Status.fromThrowable(failure).getCode();
-          return code == Status.Code.UNIMPLEMENTED || code == Status.Code.PERMISSION_DENIED
+          return code == Status.Code.UNIMPLEMENTED
               ? CompletableFuture.completedFuture(GetClusterTimeResponse.getDefaultInstance())
               : CompletableFuture.failedFuture(failure);
         });

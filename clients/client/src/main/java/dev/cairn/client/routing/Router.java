@@ -6,7 +6,7 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.env.BriefLock;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.RandomSource;
-import dev.cairn.base.error.ReleasedMessages;
+import dev.cairn.base.format.TikvErrorTexts;
 import dev.cairn.base.rate.TokenBucket;
 import dev.cairn.client.error.UnavailableException;
 import dev.cairn.client.policy.BackoffPolicy;
@@ -374,7 +374,7 @@ public final class Router {
 
   /// A leader drops proposals during its transfer, and names its successor soon after.
   private static boolean isDroppedProposal(Error error) {
-    return error.getMessage().startsWith(ReleasedMessages.PROPOSAL_DROPPED)
+    return error.getMessage().startsWith(TikvErrorTexts.PROPOSAL_DROPPED)
         && !error.hasProposalInMergingMode();
   }
 

@@ -18,8 +18,8 @@ import kvproto.kvrpcpb.Op;
 /// Finds the keys that were put or deleted after a timestamp, even if their value is the same.
 ///
 /// A read with the isolation `RCCheckTS` names the keys that have any later record. That includes
-/// the records of rollbacks and of locks, so the latest change of each such key decides. Release
-/// 0.4 and TiKV answer that question with the key's whole history.
+/// the records of rollbacks and of locks, so the latest change of each such key decides. TiKV
+/// answers that question with the key's whole history.
 record LaterWrites(RegionRequestSender sender, long timestamp, CallDeadline deadline) {
   /// The caller must hold the locks of `keys`, so that no commit is pending on them.
   Set<ByteString> among(Collection<ByteString> keys) {

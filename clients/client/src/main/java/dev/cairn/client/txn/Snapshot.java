@@ -2,7 +2,7 @@ package dev.cairn.client.txn;
 
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
-import dev.cairn.base.error.ReleasedMessages;
+import dev.cairn.base.format.TikvErrorTexts;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.policy.ReadMode;
 import dev.cairn.client.routing.CallDeadline;
@@ -235,7 +235,7 @@ public final class Snapshot {
       throw new RejectedException(
           "timestamp "
               + Long.toUnsignedString(timestamp)
-              + ReleasedMessages.BELOW_SAFE_POINT
+              + TikvErrorTexts.BELOW_SAFE_POINT
               + "; start a new transaction, or raise gc-life-time in PD",
           null);
     }

@@ -2,24 +2,20 @@ package dev.cairn.client.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.List;
 import kvproto.cdcpb.Compatibility;
 import org.junit.jupiter.api.Test;
 
 final class FeedGapExceptionTest {
   @Test
-  void aGapIsKnownByItsFieldOrByTheTextOfAnOlderStore() {
+  void aGapIsKnownByItsField() {
     var typed =
         Compatibility.newBuilder().setRequiredVersion("other words").setCairnGap("imported");
-    var older =
-        Compatibility.newBuilder().setRequiredVersion("imported; start again with a snapshot");
-    for (var refusal : List.of(typed, older)) {
-      assertThat(FeedGapException.rejection(refusal.build()))
-          .hasMessage("cannot watch: imported; start again with a snapshot")
-          .cause()
-          .isInstanceOf(FeedGapException.class)
-          .hasMessage("cannot watch: imported");
-    }
+
+    assertThat(FeedGapException.rejection(typed.build()))
+        .hasMessage("cannot watch: imported; start again with a snapshot")
+        .cause()
+        .isInstanceOf(FeedGapException.class)
+        .hasMessage("cannot watch: imported");
   }
 
   @Test

@@ -3,8 +3,8 @@
 /// ([dev.cairn.base.error.CairnException] with an [dev.cairn.base.error.ErrorCode]). Protocol
 /// outcomes, such as Region errors, are values and not exceptions. See docs/reference/errors.md.
 ///
-/// Code decides by types and fields, not by messages. [dev.cairn.base.error.ReleasedMessages] lists
-/// the exceptions.
+/// Code decides by types and fields, not by messages. Where TiKV's protocol has only a text, it is
+/// in [dev.cairn.base.format.TikvErrorTexts].
 @NullMarked
 package dev.cairn.base.error;
 

@@ -4,7 +4,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /// A store's calls to PD's record of breaks. No call blocks, and every future completes eventually.
-/// A PD of release 0.3 or earlier keeps no record: reports succeed, and the list is empty.
 public interface BreakGateway {
   /// How far the change of a break has come.
   enum Stage {

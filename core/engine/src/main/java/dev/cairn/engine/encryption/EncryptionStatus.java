@@ -11,8 +11,7 @@ import java.util.stream.Collectors;
 
 /// What the headers of a server's files say about their encryption. It has no secret.
 ///
-/// @param member the PD member that answers, since one of release 0.3 would forward the request;
-///   empty for a store
+/// @param member the PD member that answers; empty for a store
 /// @param method the method of new files, or `converting` until all files have the configured form
 /// @param masterKey the master key's name in the settings; empty without encryption
 /// @param kmsKeyArn the key in KMS that the data needs, even if the name is an alias that has moved

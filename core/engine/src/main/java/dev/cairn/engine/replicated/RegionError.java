@@ -1,8 +1,8 @@
 package dev.cairn.engine.replicated;
 
 import dev.cairn.base.bytes.Key;
-import dev.cairn.base.error.ReleasedMessages;
 import dev.cairn.base.format.FormatLevel;
+import dev.cairn.base.format.TikvErrorTexts;
 import dev.cairn.engine.CorruptDataException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -161,7 +161,7 @@ public sealed interface RegionError {
   record ProposalDropped(String reason) implements RegionError {
     @Override
     public String message() {
-      return ReleasedMessages.PROPOSAL_DROPPED + ": " + reason;
+      return TikvErrorTexts.PROPOSAL_DROPPED + ": " + reason;
     }
   }
 

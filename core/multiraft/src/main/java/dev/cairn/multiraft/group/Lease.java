@@ -20,20 +20,14 @@ public final class Lease {
     this.lengthNanos = lengthNanos;
   }
 
-  /// The length, rounded up; 0 if it does not fit into an int.
+  /// The length, rounded up.
   public int lengthMillis() {
-    long millis = Math.ceilDiv(lengthNanos, 1_000_000);
-    return millis > Integer.MAX_VALUE ? 0 : (int) millis;
+    return Math.toIntExact(Math.ceilDiv(lengthNanos, 1_000_000));
   }
 
   /// Renews the lease after a quorum has acknowledged messages sent at `sentAtNanos`.
   public void renew(long sentAtNanos) {
-    renew(sentAtNanos, lengthNanos);
-  }
-
-  /// The same for at most `limitNanos`.
-  public void renew(long sentAtNanos, long limitNanos) {
-    long until = sentAtNanos + Math.min(lengthNanos, limitNanos);
+    long until = sentAtNanos + lengthNanos;
     if (untilNanos == NONE || until - untilNanos > 0) {
       untilNanos = until;
     }

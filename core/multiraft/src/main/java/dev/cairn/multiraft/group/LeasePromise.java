@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /// timers are. Heartbeat replies confirm it; [LeaseQuorum] is the leader's side.
 ///
 /// The promise must outlive the process. A starting peer assumes a lease of one second, so a longer
-/// one is first recorded in the note of the group's log, which older releases ignore:
+/// one is first recorded in the note of the group's log:
 ///
 /// ```
 /// note = 0x4C lease in ms (4, big-endian)

@@ -6,15 +6,14 @@ import dev.cairn.raft.Ready;
 import java.util.HashMap;
 import java.util.Map;
 
-/// Tells a leader's state machine when a quorum has acknowledged a heartbeat round, and when a
-/// quorum has also promised to respect the lease ([LeasePromise]). The two differ while voters run
-/// an older release, which waits only for its own election timeout.
+/// Tells a leader's state machine when a quorum has acknowledged a heartbeat round, and has
+/// promised to respect the lease ([LeasePromise]).
 ///
 /// Thread: the group's poller.
 final class LeaseQuorum {
   private final Group group;
   private final RaftStateMachine<?, ?> stateMachine;
-  private final HeartbeatRoundTracker acknowledged = new HeartbeatRoundTracker();
+
   private final HeartbeatRoundTracker promised = new HeartbeatRoundTracker();
 
   /// The last round of this term for which each peer has promised the lease.
@@ -33,7 +32,7 @@ final class LeaseQuorum {
     if (!output.transitions().isEmpty()) {
       promises.clear();
     }
-    acknowledged.onStarted(output.roundStarted(), nowNanos);
+
     promised.onStarted(output.roundStarted(), nowNanos);
     changed |= confirmedRound != output.roundConfirmed();
     confirmedRound = output.roundConfirmed();
@@ -44,7 +43,6 @@ final class LeaseQuorum {
     if (message.message() instanceof Message.HeartbeatReply reply
         && reply.term() == group.term()
         && group.isLeader()
-        && message.leaseMillis() > 0
         && message.leaseMillis() >= stateMachine.leaseMillis()) {
       promises.merge(reply.from(), reply.round(), Math::max);
       changed = true;
@@ -58,10 +56,7 @@ final class LeaseQuorum {
     }
     changed = false;
     if (promised.onConfirmed(Math.min(confirmedRound, promisedRound()))) {
-      stateMachine.onQuorumResponse(promised.confirmedNanos(), true);
-    }
-    if (acknowledged.onConfirmed(confirmedRound)) {
-      stateMachine.onQuorumResponse(acknowledged.confirmedNanos(), false);
+      stateMachine.onQuorumResponse(promised.confirmedNanos());
     }
   }
 

@@ -67,11 +67,9 @@ public interface RaftStateMachine<C, R> {
   /// The applied index has advanced since the last call.
   void onAppliedIndexAdvanced(long index);
 
-  /// A quorum has acknowledged messages sent at `sentAtNanos` (monotonic) or later.
-  ///
-  /// @param promised whether a quorum has also promised not to vote for [#leaseMillis] from then.
-  ///   If not, its timers are unknown. The same messages may be reported both ways.
-  void onQuorumResponse(long sentAtNanos, boolean promised);
+  /// A quorum has acknowledged messages sent at `sentAtNanos` (monotonic) or later, and has
+  /// promised not to vote for [#leaseMillis] from then.
+  void onQuorumResponse(long sentAtNanos);
 
   /// The lease that heartbeats announce, constant while the group is open. Voters wait for it, and
   /// may elect a new leader once it is over. With 0 they promise nothing.

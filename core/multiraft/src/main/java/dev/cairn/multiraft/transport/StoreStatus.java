@@ -9,8 +9,7 @@ import dev.cairn.engine.replicated.DiskUsage;
 /// @param zone its zone label, empty if it has none
 /// @param diskUsage how full its disk is; hibernated Regions send no other message that tells
 /// @param pd whether it reaches PD
-/// @param debtPercent its compaction debt, from 0 (it delays no write, or its release does not
-///   report this) to 100 (it rejects all)
+/// @param debtPercent its compaction debt, from 0 (it delays no write) to 100 (it rejects all)
 public record StoreStatus(
     long diskLatencyMillis,
     boolean diskHung,
@@ -38,7 +37,7 @@ public record StoreStatus(
     LOST
   }
 
-  /// Of a store from a release that sends no status.
+  /// Of a store that has sent no status.
   public static final StoreStatus UNKNOWN = new StoreStatus(-1, false, "");
 
   /// Of a store with enough space.

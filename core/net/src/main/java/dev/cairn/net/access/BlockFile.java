@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A store's copy of the blocked clients and keyspaces, for a start while PD cannot be reached, and
-/// for PD's recovery. The file exists from the first block on, and release 0.5 ignores it.
+/// for PD's recovery. The file exists from the first block on.
 ///
 /// ```
 /// client.<the name in hexadecimal>=blocked

@@ -13,7 +13,7 @@ public record PlaintextCheck(String remedy) {
   public static final String SETTING = "security.allow-plaintext";
 
   /// If this environment variable is `true`, a store or PD member skips the check. The operator
-  /// sets it, because it does not know an image's release, and release 0.5 refuses [#SETTING].
+  /// sets it, because it does not know an image's release, and the previous one refuses [#SETTING].
   public static final String VARIABLE = "CAIRN_ALLOW_PLAINTEXT";
 
   /// Throws [CairnException] (CONFIG_INVALID) unless `listen`, which `name` sets, is on loopback.

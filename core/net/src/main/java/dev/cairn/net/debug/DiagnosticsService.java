@@ -4,7 +4,6 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import dev.cairn.base.env.Loops;
-import dev.cairn.base.error.ReleasedMessages;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -24,6 +23,9 @@ import kvproto.diagnosticspb.ServerInfoResponse;
 /// The `diagnosticspb.Diagnostics` service, from which TiDB fills `cluster_hardware`,
 /// `cluster_load`, `cluster_systeminfo` and `cluster_log`. Thread-safe.
 public final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBase {
+  /// The log message by which a search finds slow requests.
+  public static final String SLOW_REQUEST = "slow request";
+
   private static final int CALLS_MAX = 8;
   private static final int RESPONSE_BYTES = 64 << 10;
   private static final int PATTERN_CHARACTERS_MAX = 1024;
@@ -122,7 +124,7 @@ public final class DiagnosticsService extends DiagnosticsGrpc.DiagnosticsImplBas
             && line.getTime() <= end
             && (levels.isEmpty() || levels.contains(line.getLevel()))
             && (request.getTarget() != SearchLogRequest.Target.Slow
-                || line.getMessage().contains("] " + ReleasedMessages.SLOW_REQUEST + " "))
+                || line.getMessage().contains("] " + SLOW_REQUEST + " "))
             && patterns.stream().allMatch(pattern -> pattern.matcher(line.getMessage()).find());
   }
 

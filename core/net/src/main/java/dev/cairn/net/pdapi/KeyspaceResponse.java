@@ -16,7 +16,7 @@ public record KeyspaceResponse(
     @MayBeAbsent Map<String, String> config) {
   public static final String ROUTE = "/pd/api/v2/keyspaces";
 
-  /// A GET of [#ROUTE]. `nextId` is null from release 0.4 or earlier.
+  /// A GET of [#ROUTE]. `nextId` is null from TiKV's PD.
   public record Page(
       List<KeyspaceResponse> keyspaces, String nextPageToken, @OmitNull @Nullable Integer nextId) {}
 }

@@ -21,7 +21,7 @@ public record MembersResponse(
 
   /// Also `GET /leader`.
   ///
-  /// @param labels null from release 0.3 or earlier, which cannot keep them
+  /// @param labels null from TiKV's PD
   public record Member(
       String name,
       BigInteger memberId,

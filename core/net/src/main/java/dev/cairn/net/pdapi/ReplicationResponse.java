@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /// its configuration.
 ///
 /// @param locationLabels separated by commas
-/// @param leaderZone null from release 0.4 or earlier
+/// @param leaderZone null from a PD that `RollingUpgrade` refuses
 @JsonNaming(KebabCaseStrategy.class)
 public record ReplicationResponse(
     int maxReplicas,

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /// @param formatLevel the level that its data directory is marked with
 /// @param regions the `metapb.Region` of each replica, in base64
 /// @param formerRegions the same for replicas that moved away; their ranges may be outdated
-/// @param blocks null from release 0.5
+/// @param blocks null from the previous release
 public record StoreSurvey(
     long cluster,
     long store,

@@ -114,9 +114,9 @@ public final class RevocationExchange implements AutoCloseable {
         http.send("GET", http.uri(member, PATH + "?known=" + revocations.keys().digest()), null);
     switch (response.statusCode()) {
       case 200 -> merge(member, RevokedKeys.fromJson(response.body()));
-      // A member of release 0.3 answers 404, or 403 to a role below viewer. One without mutual TLS
+      // A member without mutual TLS
       // answers 403.
-      case 204, 403, 404 -> {}
+      case 204, 403 -> {}
       default -> throw new IOException("HTTP status " + response.statusCode());
     }
   }

@@ -7,8 +7,7 @@ import dev.cairn.rpc.tls.KeyHashes;
 import java.io.IOException;
 import java.util.HashMap;
 
-/// A server's copy of the revoked keys. It exists from the first revocation on, and release 0.3
-/// ignores it.
+/// A server's copy of the revoked keys. It exists from the first revocation on.
 ///
 /// ```
 /// <key hash>=<name>    for each key

@@ -24,8 +24,7 @@ import org.jspecify.annotations.Nullable;
 /// "/cairn-token-creations/" ID            = millis " " keyHash " " name
 /// ```
 ///
-/// The expiry is in the key so that an HTTP server of release 0.4, which would ignore it, does not
-/// find the token. The commands of that release still list and revoke it.
+/// The expiry is part of the stored key.
 public record AccessTokens(PdClient pd) {
   /// How long a server may rely on a lookup.
   public static final Duration CACHE_TIME = Duration.ofSeconds(5);

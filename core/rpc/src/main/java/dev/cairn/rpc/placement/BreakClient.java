@@ -6,7 +6,6 @@ import dev.cairn.base.history.BreakGateway;
 import dev.cairn.base.history.HistoryBreak;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import kvproto.cairnpb.BreakInfo;
 import kvproto.cairnpb.HistoryGrpc;
@@ -44,28 +43,24 @@ public record BreakClient(PdClient pd, PdRetries retries) implements BreakGatewa
             header ->
                 ListBreaksRequest.newBuilder().setHeader(header).setAfterTs(timestamp).build(),
             ListBreaksResponse::getHeader))
-        .thenApply(response ->
-            response.orElse(ListBreaksResponse.getDefaultInstance()).getBreaksList().stream()
-                .map(BreakCodec::decode)
-                .toList());
+        .thenApply(response -> response.getBreaksList().stream().map(BreakCodec::decode).toList());
   }
 
-  /// Records that the timestamps up to now may be those of another cluster. The result is false if
-  /// PD is of a release without the record.
-  public CompletableFuture<Boolean> startHistory(HistoryBreak.Cause cause, KeyRange range) {
+  /// Records that the timestamps up to now may be those of another cluster.
+  public CompletableFuture<?> startHistory(HistoryBreak.Cause cause, KeyRange range) {
     var request =
         StartHistoryRequest.newBuilder()
             .setCause(BreakInfo.Cause.valueOf(cause.name()))
             .setStartKey(ByteString.copyFrom(range.start().bytes()))
             .setEndKey(ByteString.copyFrom(range.end().bytes()));
-    return call(new PdCall<>(
+    return call(
+        new PdCall<>(
             HistoryGrpc.getStartHistoryMethod(),
             header -> request.setHeader(header).build(),
-            StartHistoryResponse::getHeader))
-        .thenApply(Optional::isPresent);
+            StartHistoryResponse::getHeader));
   }
 
-  private <Q, R> CompletableFuture<Optional<R>> call(PdCall<Q, R> call) {
-    return LogTaskClient.ifSupported(pd.call(call, retries));
+  private <Q, R> CompletableFuture<R> call(PdCall<Q, R> call) {
+    return pd.call(call, retries);
   }
 }

@@ -2,7 +2,6 @@ package dev.cairn.rpc.placement;
 
 import com.google.protobuf.ByteString;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import kvproto.cairnpb.Definition;
 import kvproto.cairnpb.DefinitionsGrpc;
@@ -13,7 +12,7 @@ import kvproto.cairnpb.GetDefinitionsResponse;
 import kvproto.cairnpb.PutDefinitionsRequest;
 import kvproto.cairnpb.PutDefinitionsResponse;
 
-/// The calls of `cairnpb.Definitions`. Each result is empty if PD is of a release without them.
+/// The calls of `cairnpb.Definitions`.
 public record DefinitionsClient(PdClient pd, PdRetries retries) {
   /// The kind of the definition whose value is the lowest id for a new keyspace. A cluster has it
   /// only if that does not follow from its keyspaces.
@@ -31,14 +30,14 @@ public record DefinitionsClient(PdClient pd, PdRetries retries) {
         .build();
   }
 
-  /// Keeps PD from assigning keyspace ids below `floor`. False if its release cannot do that.
+  /// Keeps PD from assigning keyspace ids below `floor`. False if PD refuses.
   public CompletableFuture<Boolean> reserveKeyspaceIds(int floor) {
     return put(List.of(keyspaceIdFloor(floor)))
-        .thenApply(response -> response.isPresent() && response.get().getRefusalsCount() == 0);
+        .thenApply(response -> response.getRefusalsCount() == 0);
   }
 
-  public CompletableFuture<Optional<GetDefinitionsResponse>> get(ByteString knownDigest) {
-    return call(
+  public CompletableFuture<GetDefinitionsResponse> get(ByteString knownDigest) {
+    return pd.call(
         new PdCall<>(
             DefinitionsGrpc.getGetDefinitionsMethod(),
             header ->
@@ -46,11 +45,12 @@ public record DefinitionsClient(PdClient pd, PdRetries retries) {
                     .setHeader(header)
                     .setKnownDigest(knownDigest)
                     .build(),
-            GetDefinitionsResponse::getHeader));
+            GetDefinitionsResponse::getHeader),
+        retries);
   }
 
-  public CompletableFuture<Optional<PutDefinitionsResponse>> put(List<Definition> definitions) {
-    return call(
+  public CompletableFuture<PutDefinitionsResponse> put(List<Definition> definitions) {
+    return pd.call(
         new PdCall<>(
             DefinitionsGrpc.getPutDefinitionsMethod(),
             header ->
@@ -58,19 +58,17 @@ public record DefinitionsClient(PdClient pd, PdRetries retries) {
                     .setHeader(header)
                     .addAllDefinitions(definitions)
                     .build(),
-            PutDefinitionsResponse::getHeader));
+            PutDefinitionsResponse::getHeader),
+        retries);
   }
 
-  public CompletableFuture<Optional<DiscardHistoryResponse>> discardHistory(long beforeTs) {
-    return call(
+  public CompletableFuture<DiscardHistoryResponse> discardHistory(long beforeTs) {
+    return pd.call(
         new PdCall<>(
             DefinitionsGrpc.getDiscardHistoryMethod(),
             header ->
                 DiscardHistoryRequest.newBuilder().setHeader(header).setBeforeTs(beforeTs).build(),
-            DiscardHistoryResponse::getHeader));
-  }
-
-  private <Q, R> CompletableFuture<Optional<R>> call(PdCall<Q, R> call) {
-    return LogTaskClient.ifSupported(pd.call(call, retries));
+            DiscardHistoryResponse::getHeader),
+        retries);
   }
 }

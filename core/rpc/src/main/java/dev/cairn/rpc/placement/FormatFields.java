@@ -19,7 +19,7 @@ public final class FormatFields {
     return new ClusterFormat(level(required), level(active));
   }
 
-  /// The level that the cluster is rising to. A PD of release 0.2 sends only the required one.
+  /// The level that the cluster is rising to.
   public static FormatLevel target(long target, long required) {
     return level(target).max(level(required));
   }

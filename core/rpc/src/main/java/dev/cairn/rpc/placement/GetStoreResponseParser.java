@@ -1,7 +1,6 @@
 package dev.cairn.rpc.placement;
 
 import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ReleasedMessages;
 import io.grpc.Status;
 import java.util.Locale;
 import java.util.concurrent.CompletionException;
@@ -27,9 +26,7 @@ final class GetStoreResponseParser {
         thrown == null ? "" : String.valueOf(thrown.getMessage()).toLowerCase(Locale.ROOT);
     if (text.contains("invalid store id") && text.contains("not found")) {
       var trailers = thrown == null ? null : Status.trailersFromThrowable(thrown);
-      boolean isPurged =
-          (trailers != null && trailers.containsKey(StoreLookup.Tombstone.TRAILER))
-              || text.contains(ReleasedMessages.STORE_PURGED);
+      boolean isPurged = trailers != null && trailers.containsKey(StoreLookup.Tombstone.TRAILER);
       return isPurged ? new StoreLookup.Tombstone(id) : new StoreLookup.NotFound(id);
     }
     if (thrown instanceof CairnException failure) {

@@ -1,7 +1,6 @@
 package dev.cairn.rpc.placement;
 
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import kvproto.cairnpb.ChangeLogTaskRequest;
@@ -21,20 +20,6 @@ public final class LogTaskClient {
 
   LogTaskClient(PdCaller caller) {
     this.caller = caller;
-  }
-
-  /// Whether a call failed because PD is of a release without log backup.
-  public static boolean isUnsupported(Throwable failure) {
-    return Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED;
-  }
-
-  /// The result of `call`; empty if PD is of a release without its method.
-  static <R> CompletableFuture<Optional<R>> ifSupported(CompletableFuture<R> call) {
-    return call.thenApply(Optional::of)
-        .exceptionallyCompose(failure ->
-            isUnsupported(failure)
-                ? CompletableFuture.completedFuture(Optional.empty())
-                : CompletableFuture.failedFuture(failure));
   }
 
   /// Starts the task.
@@ -70,37 +55,35 @@ public final class LogTaskClient {
             LogTaskStatusResponse::getHeader));
   }
 
-  /// Sends a store's report and returns the task. A PD without log backup has no task.
+  /// Sends a store's report and returns the task.
   public CompletableFuture<Optional<LogTaskInfo>> heartbeat(LogTaskHeartbeatRequest request) {
     var call =
         new PdCall<>(
             LogBackupTaskGrpc.getLogTaskHeartbeatMethod(),
             header -> request.toBuilder().setHeader(header).build(),
             LogTaskHeartbeatResponse::getHeader);
-    return ifSupported(caller.call(call))
-        .thenApply(response ->
-            response
-                .filter(LogTaskHeartbeatResponse::hasTask)
-                .map(LogTaskHeartbeatResponse::getTask));
+    return caller
+        .call(call)
+        .thenApply(
+            response -> response.hasTask() ? Optional.of(response.getTask()) : Optional.empty());
   }
 
-  /// A store's claim on a backup storage; empty if PD is of a release without claims.
-  public CompletableFuture<Optional<ClaimResponse>> claimStorage(ClaimRequest request) {
+  /// A store's claim on a backup storage.
+  public CompletableFuture<ClaimResponse> claimStorage(ClaimRequest request) {
     return claim(LogBackupTaskGrpc.getClaimBackupStorageMethod(), request);
   }
 
   /// The same for the command of a full backup.
-  public CompletableFuture<Optional<ClaimResponse>> claimFullBackup(ClaimRequest request) {
+  public CompletableFuture<ClaimResponse> claimFullBackup(ClaimRequest request) {
     return claim(LogBackupTaskGrpc.getClaimFullBackupMethod(), request);
   }
 
-  private CompletableFuture<Optional<ClaimResponse>> claim(
+  private CompletableFuture<ClaimResponse> claim(
       MethodDescriptor<ClaimRequest, ClaimResponse> method, ClaimRequest request) {
-    return ifSupported(
-        caller.call(
-            new PdCall<>(
-                method,
-                header -> request.toBuilder().setHeader(header).build(),
-                ClaimResponse::getHeader)));
+    return caller.call(
+        new PdCall<>(
+            method,
+            header -> request.toBuilder().setHeader(header).build(),
+            ClaimResponse::getHeader));
   }
 }

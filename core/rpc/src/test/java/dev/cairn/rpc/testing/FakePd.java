@@ -3,6 +3,7 @@ package dev.cairn.rpc.testing;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.env.SystemEnv;
+import dev.cairn.rpc.placement.StoreLookup;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -24,6 +25,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import kvproto.cairnpb.ClusterTimeGrpc;
+import kvproto.cairnpb.FenceHeartbeatRequest;
+import kvproto.cairnpb.FenceHeartbeatResponse;
+import kvproto.cairnpb.FencesGrpc;
+import kvproto.cairnpb.TimeHeartbeatRequest;
+import kvproto.cairnpb.TimeHeartbeatResponse;
 import kvproto.metapb.Region;
 import kvproto.metapb.Store;
 import kvproto.metapb.StoreState;
@@ -123,8 +130,30 @@ public final class FakePd extends PDGrpc.PDImplBase implements AutoCloseable {
   private final FakeServer server;
 
   public FakePd() {
-    server = new FakeServer(ServerInterceptors.intercept(this, new Faults()));
+    server =
+        new FakeServer(
+            ServerInterceptors.intercept(this, new Faults()),
+            new Time().bindService(),
+            new NoFences().bindService());
     leaderAddress = server.address();
+  }
+
+  /// Takes each store's clock for the cluster's.
+  private final class Time extends ClusterTimeGrpc.ClusterTimeImplBase {
+    @Override
+    public void timeHeartbeat(
+        TimeHeartbeatRequest request, StreamObserver<TimeHeartbeatResponse> observer) {
+      var response = TimeHeartbeatResponse.newBuilder().setHeader(header());
+      FakeServer.respond(observer, response.setClusterUnixMs(request.getWallUnixMs()).build());
+    }
+  }
+
+  private final class NoFences extends FencesGrpc.FencesImplBase {
+    @Override
+    public void fenceHeartbeat(
+        FenceHeartbeatRequest request, StreamObserver<FenceHeartbeatResponse> observer) {
+      FakeServer.respond(observer, FenceHeartbeatResponse.newBuilder().setHeader(header()).build());
+    }
   }
 
   private final class Faults implements ServerInterceptor {
@@ -277,7 +306,11 @@ public final class FakePd extends PDGrpc.PDImplBase implements AutoCloseable {
     storeLookups.incrementAndGet();
     String error = storeErrors.get(request.getStoreId());
     if (error != null) {
-      observer.onError(Status.UNKNOWN.withDescription(error).asRuntimeException());
+      var trailers = new Metadata();
+      if (error.endsWith("(tombstone)")) {
+        trailers.put(StoreLookup.Tombstone.TRAILER, "true");
+      }
+      observer.onError(Status.UNKNOWN.withDescription(error).asRuntimeException(trailers));
       return;
     }
     var store = stores.getOrDefault(request.getStoreId(), Store.getDefaultInstance());

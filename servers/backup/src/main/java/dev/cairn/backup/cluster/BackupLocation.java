@@ -17,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Function;
 import kvproto.cairnpb.ClaimRequest;
@@ -131,7 +130,7 @@ final class BackupLocation {
   }
 
   /// See [HistoryFile#claimFullBackup].
-  void claimHistory(Function<ClaimRequest, Optional<ClaimResponse>> pd, boolean hasData) {
+  void claimHistory(Function<ClaimRequest, ClaimResponse> pd, boolean hasData) {
     HistoryFile.claimFullBackup(storage, pd, hasData);
   }
 

@@ -120,12 +120,7 @@ final class BackupRound implements AutoCloseable {
                       : " is unavailable: " + e.getMessage()));
           cluster.channels().retryNow(address);
         }
-        case UNIMPLEMENTED ->
-            failure =
-                new CairnException(
-                    ErrorCode.REQUEST_FAILED,
-                    name + " does not support backup; upgrade it first",
-                    e);
+
         default ->
             failure = new CairnException(ErrorCode.REQUEST_FAILED, name + ": " + e.getMessage(), e);
       }

@@ -11,7 +11,6 @@ import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.client.internal.ClusterConnection;
-import dev.cairn.rpc.placement.LogTaskClient;
 import dev.cairn.rpc.placement.PdCall;
 import dev.cairn.rpc.placement.PdClient;
 import dev.cairn.rpc.placement.PdRefusedException;
@@ -45,8 +44,6 @@ public final class BackupScheduleClient {
 
   /// How the cluster's schedule relates to a wanted one.
   public enum State {
-    /// PD's leader is of a release without schedules.
-    UNSUPPORTED,
     ABSENT,
     /// It has the same settings and credentials, regardless of its owner.
     EQUAL,
@@ -56,20 +53,6 @@ public final class BackupScheduleClient {
   /// @param owner who has set the cluster's schedule; null if it has none
   public record Comparison(State state, @Nullable Owner owner) {}
 
-  /// A server is of a release without schedules.
-  public static final class UnsupportedException extends CairnException {
-    private static final long serialVersionUID = 1;
-
-    UnsupportedException(String server, @Nullable Throwable cause) {
-      super(
-          ErrorCode.REQUEST_FAILED,
-          server
-              + " is of a release without backup schedules; upgrade all PD members and stores"
-              + " first",
-          cause);
-    }
-  }
-
   public BackupScheduleClient(ClusterConnection cluster, Clock clock) {
     this.cluster = cluster;
     this.clock = clock;
@@ -77,12 +60,7 @@ public final class BackupScheduleClient {
 
   /// Takes one call to PD. Any schedule is `DIFFERENT` from null.
   public Comparison compare(@Nullable BackupSchedule wanted) {
-    BackupScheduleResponse found;
-    try {
-      found = get(wanted == null ? "" : wanted.storage().url());
-    } catch (UnsupportedException _) {
-      return new Comparison(State.UNSUPPORTED, null);
-    }
+    var found = get(wanted == null ? "" : wanted.storage().url());
     if (!found.hasSchedule()) {
       return new Comparison(State.ABSENT, null);
     }
@@ -97,27 +75,18 @@ public final class BackupScheduleClient {
 
   /// The cluster's schedule without credentials; null if it has none.
   public @Nullable BackupSchedule current() {
-    return decode(getIfSupported());
+    return decode(get(""));
   }
 
   /// What [#set] would change. Callers check its refusal first.
   public ScheduleChange plan(BackupSchedule wanted, Set<String> givenKeys) {
-    var found = getIfSupported();
+    var found = get("");
     long formerMillis = found.getFormerRetentionMsOrDefault(wanted.storage().redactedUrl(), 0);
     return new ScheduleChange(wanted, givenKeys, decode(found), Duration.ofMillis(formerMillis));
   }
 
-  private BackupScheduleResponse getIfSupported() {
-    try {
-      return get("");
-    } catch (UnsupportedException _) {
-      return BackupScheduleResponse.getDefaultInstance();
-    }
-  }
-
   /// Creates or replaces the schedule, once the stores have tested its storage. It returns before
-  /// the first backup, with warnings about stores that are down. Throws [UnsupportedException]
-  /// while PD's leader or a store is too old.
+  /// the first backup, with warnings about stores that are down.
   public List<String> set(BackupSchedule schedule, Owner owner) {
     var warnings = probe(schedule);
     var request = SetBackupScheduleRequest.newBuilder().setSchedule(encode(schedule, owner));
@@ -212,11 +181,6 @@ public final class BackupScheduleClient {
           cluster.pd().call(new PdCall<>(method, request, BackupScheduleResponse::getHeader)));
     } catch (PdRefusedException e) {
       throw new CairnException(ErrorCode.REQUEST_FAILED, e.reason(), e);
-    } catch (CairnException e) {
-      if (LogTaskClient.isUnsupported(e)) {
-        throw new UnsupportedException("the PD leader", e);
-      }
-      throw e;
     }
   }
 

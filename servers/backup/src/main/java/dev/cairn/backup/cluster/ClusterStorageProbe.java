@@ -120,9 +120,7 @@ final class ClusterStorageProbe {
     }
     var cause = call.state() == Future.State.FAILED ? call.exceptionNow() : null;
     var status = cause == null ? Status.CANCELLED : Status.fromThrowable(cause);
-    if (status.getCode() == Status.Code.UNIMPLEMENTED) {
-      return Optional.of(new BackupScheduleClient.UnsupportedException(name, cause));
-    }
+
     if (status.getCode() == Status.Code.UNAVAILABLE && leadsNothing(store)) {
       stores.remove(store);
       warnings.add(name + " is unavailable, so its access to the storage is not tested");

@@ -12,10 +12,9 @@ import org.jspecify.annotations.Nullable;
 
 /// The time by which a cluster's raw pairs expire, for a command whose host may have a wrong clock.
 ///
-/// It asks PD at its first use, which blocks, and continues with monotonic time. TiKV and Cairn 0.3
-/// do not tell that time. It is then the host's, unless PD's timestamps disagree: either may be
-/// wrong, so the user is warned and the caller takes the one that lets pairs live longer.
-/// Thread-safe.
+/// It asks PD at its first use, which blocks, and continues with monotonic time. TiKV does not tell
+/// that time. It is then the host's, unless PD's timestamps disagree: either may be wrong, so the
+/// user is warned and the caller takes the one that lets pairs live longer. Thread-safe.
 public final class ExpiryClock {
   private final ClusterTimeReader reader;
   private final Clock host;

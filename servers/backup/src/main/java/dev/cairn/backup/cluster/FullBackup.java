@@ -210,8 +210,10 @@ public final class FullBackup {
   private void saveDefinitions() {
     var start = state.snapshot();
     if (state.manifest().isEmpty()) {
-      PdClient.await(new DefinitionsClient(cluster.pd(), pdRetries(cluster)).get(ByteString.EMPTY))
-          .ifPresent(read -> location.saveDefinitions(DefinitionsFile.of(start.backupTs(), read)));
+      var read =
+          PdClient.await(
+              new DefinitionsClient(cluster.pd(), pdRetries(cluster)).get(ByteString.EMPTY));
+      location.saveDefinitions(DefinitionsFile.of(start.backupTs(), read));
     }
   }
 

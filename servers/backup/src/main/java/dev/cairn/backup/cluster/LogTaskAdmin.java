@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.rpc.placement.LogTaskClient;
 import dev.cairn.rpc.placement.PdClient;
 import dev.cairn.rpc.placement.PdRefusedException;
 import java.util.Set;
@@ -79,12 +78,6 @@ public final class LogTaskAdmin {
       return PdClient.await(call);
     } catch (PdRefusedException e) {
       throw new CairnException(ErrorCode.REQUEST_FAILED, e.reason(), e);
-    } catch (CairnException e) {
-      if (LogTaskClient.isUnsupported(e)) {
-        throw new CairnException(
-            ErrorCode.REQUEST_FAILED, "the PD leader has no log backup; upgrade PD first", e);
-      }
-      throw e;
     }
   }
 }

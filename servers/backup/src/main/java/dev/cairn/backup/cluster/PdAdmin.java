@@ -9,9 +9,6 @@ public interface PdAdmin {
   /// All keyspaces, in id order.
   List<Keyspace> keyspaces();
 
-  /// False if PD is of a release that only assigns ids in sequence.
-  boolean canChooseKeyspaceIds();
-
   /// Creates an enabled keyspace.
   void createKeyspace(int id, String name, Map<String, String> config);
 

@@ -54,12 +54,8 @@ record RestoreFinisher(ClusterConnection cluster, PdRetries retries, Consumer<St
     for (var batch : Lists.partition(items, DEFINITIONS_PER_CALL)) {
       var response =
           PdClient.await(client().put(batch.stream().map(RestoreFinisher::toProto).toList()));
-      if (response.isEmpty()) {
-        skip(batch, "the target's PD is of an earlier release");
-      } else {
-        response.get().getRefusalsList().forEach(refusal -> warn("not restored: " + refusal));
-        restored += batch.size() - response.get().getRefusalsCount();
-      }
+      response.getRefusalsList().forEach(refusal -> warn("not restored: " + refusal));
+      restored += batch.size() - response.getRefusalsCount();
     }
     return restored;
   }
@@ -78,9 +74,8 @@ record RestoreFinisher(ClusterConnection cluster, PdRetries retries, Consumer<St
   void discardHistory(long commitTs) {
     var obstacles = new ArrayList<String>();
     PdClient.await(client().discardHistory(commitTs))
-        .ifPresentOrElse(
-            response -> response.getBlockersList().forEach(id -> obstacles.add("GC barrier " + id)),
-            () -> obstacles.add("a PD of an earlier release"));
+        .getBlockersList()
+        .forEach(id -> obstacles.add("GC barrier " + id));
     var calls = new TreeMap<Long, Future<SyncSafePointsResponse>>();
     for (var store : PdClient.await(cluster.pd().stores(false))) {
       calls.put(

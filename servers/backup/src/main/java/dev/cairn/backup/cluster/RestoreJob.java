@@ -29,7 +29,8 @@ import java.util.function.Predicate;
 import kvproto.cairnpb.RestoreDescribeResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Restores a [BackupSource] into a cluster. Blocking.
+/// Runs the steps of a restore in their order, and decides which of them a rerun repeats. The other
+/// `Restore` classes do the work of each step. Blocking.
 ///
 /// Before it changes the cluster, it makes every check that needs no data file's content. A large
 /// source is then read once: each file is verified as it is loaded, and a bad one undoes the load.

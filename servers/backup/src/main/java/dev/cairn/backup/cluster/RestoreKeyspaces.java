@@ -29,8 +29,7 @@ record RestoreKeyspaces(PdAdmin pd, List<Keyspace> wanted) {
   /// Throws unless every keyspace exists with its name and id, or can be created with them.
   void check() {
     var existing = pd.keyspaces();
-    boolean canChooseIds = pd.canChooseKeyspaceIds();
-    int nextId = existing.getLast().id() + 1;
+
     for (var keyspace : wanted) {
       if (rank(keyspace) < 0) {
         throw conflict(keyspace, "its state " + keyspace.state() + " is unknown");
@@ -43,11 +42,6 @@ record RestoreKeyspaces(PdAdmin pd, List<Keyspace> wanted) {
                   .formatted(other.name(), other.id()));
         }
       }
-      boolean isMissing = existing.stream().noneMatch(other -> other.id() == keyspace.id());
-      if (keyspace.id() != nextId && isMissing && !canChooseIds) {
-        throw conflict(keyspace, "the target's PD only assigns ids in sequence, so upgrade it");
-      }
-      nextId = Math.max(nextId, keyspace.id() + 1);
     }
   }
 
@@ -89,7 +83,7 @@ record RestoreKeyspaces(PdAdmin pd, List<Keyspace> wanted) {
     if (floor > pd.keyspaces().getLast().id() + 1
         && !PdClient.await(definitions.reserveKeyspaceIds(floor))) {
       warnings.add(
-          "the target's PD is of an earlier release, and may give a new keyspace an id below %d, which the source has used; check the roles before you create one"
+          "the target's PD may give a new keyspace an id below %d, which the source has used; check the roles before you create one"
               .formatted(floor));
     }
     return warnings;

@@ -7,7 +7,6 @@ import dev.cairn.base.bytes.Printable;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.internal.ClientTimers;
 import dev.cairn.client.internal.ClusterConnection;
 import dev.cairn.client.internal.raw.RawCall;
@@ -21,11 +20,9 @@ import dev.cairn.client.routing.RegionLocation;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.rpc.txn.RequestSources;
-import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
@@ -225,18 +222,14 @@ final class RestoreTarget {
   }
 
   /// Passes the key and the checksum of each pair in `range` that is live at `liveAt` to `sink`.
-  /// Returns false if a store is of a release that cannot list them.
-  boolean list(ColumnFamily family, KeyRange range, long liveAt, ObjLongConsumer<Key> sink) {
-    var unlisted = new LongAdder();
+  void list(ColumnFamily family, KeyRange range, long liveAt, ObjLongConsumer<Key> sink) {
+
     scan(
         request(family, range, liveAt).setList(true),
-        page -> {
-          unlisted.add(page.getPairs() - page.getListedCount());
-          page.getListedList()
-              .forEach(
-                  pair -> sink.accept(Key.of(pair.getKey().toByteArray()), pair.getChecksum()));
-        });
-    return unlisted.sum() == 0;
+        page ->
+            page.getListedList()
+                .forEach(
+                    pair -> sink.accept(Key.of(pair.getKey().toByteArray()), pair.getChecksum())));
   }
 
   private static RestoreChecksumRequest.Builder request(
@@ -266,15 +259,7 @@ final class RestoreTarget {
   }
 
   private <T> T await(String what, Function<RawCall, CompletableFuture<T>> request) {
-    try {
-      return executor.await(new RawOperation<>(what, request));
-    } catch (RejectedException e) {
-      if (Status.fromThrowable(e).getCode() == Status.Code.UNIMPLEMENTED) {
-        throw new RejectedException(
-            e.getMessage() + "; it does not support restore, so upgrade it", e);
-      }
-      throw e;
-    }
+    return executor.await(new RawOperation<>(what, request));
   }
 
   /// The pairs of one write. Drops pairs from its end until it fits one Region and one Raft entry.

@@ -80,25 +80,21 @@ final class ResumeCheck {
       Set<Map.Entry<ColumnFamily, Key>> loaded) {
     byte[] last = expected.lastKey().bytes();
     var range = new KeyRange(expected.firstKey(), Key.of(Arrays.copyOf(last, last.length + 1)));
-    boolean isListed =
-        target.list(
-            family,
-            range,
-            nowSeconds.getAsLong(),
-            (key, checksum) -> {
-              var wanted = expected.get(key);
-              if (wanted != null && wanted != checksum) {
-                throw clientsWrote(
-                    "the stored key \"%s\" has another value".formatted(Printable.of(key.bytes())));
-              }
-              if (wanted != null) {
-                loaded.add(Map.entry(family, key));
-              }
-            });
-    if (!isListed) {
-      throw refusal(
-          "a store of an earlier release cannot show whether clients have written to the target");
-    }
+
+    target.list(
+        family,
+        range,
+        nowSeconds.getAsLong(),
+        (key, checksum) -> {
+          var wanted = expected.get(key);
+          if (wanted != null && wanted != checksum) {
+            throw clientsWrote(
+                "the stored key \"%s\" has another value".formatted(Printable.of(key.bytes())));
+          }
+          if (wanted != null) {
+            loaded.add(Map.entry(family, key));
+          }
+        });
   }
 
   /// Throws unless the target has exactly the backup without the absent pairs.
@@ -118,13 +114,12 @@ final class ResumeCheck {
   }
 
   private static CairnException clientsWrote(String evidence) {
-    return refusal("clients have written to the target since the restore began: " + evidence);
-  }
 
-  private static CairnException refusal(String reason) {
     return new CairnException(
         ErrorCode.REQUEST_FAILED,
-        reason
-            + "; nothing was changed. Add --overwrite to discard such writes and continue, or give the restore up with 'cairn restore abort'");
+        "clients have written to the target since the restore began: "
+            + evidence
+            + "; nothing was changed. Add --overwrite to discard such writes and continue, or give"
+            + " the restore up with 'cairn restore abort'");
   }
 }

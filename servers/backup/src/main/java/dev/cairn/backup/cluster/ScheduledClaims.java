@@ -25,10 +25,10 @@ record ScheduledClaims(ScheduledRun run, StoreClaims claims) {
   void claim() {
     claimLog();
     var history = claims.claimCatalog(run.catalog().claims(), historyId());
-    if (historyId() != 0 && history.isPresent()) {
+    if (historyId() != 0) {
       try (var root = run.open(run.storage())) {
         new ScheduleHistories(root, run.storage(), this::openWithoutWaiting)
-            .recordOrigin(PdClient.await(run.cluster().pd().clusterId()), history.get());
+            .recordOrigin(PdClient.await(run.cluster().pd().clusterId()), history);
       }
     }
   }

@@ -4,11 +4,13 @@ import dev.cairn.backup.full.BackupCatalog;
 import dev.cairn.backup.restore.LogBackupIndex;
 import dev.cairn.backup.restore.LogInspection;
 import dev.cairn.backup.restore.LogTruncation;
+import dev.cairn.backup.schedule.KnownFormat;
 import dev.cairn.backup.schedule.Retention;
 import dev.cairn.backup.schedule.Retention.State;
 import dev.cairn.backup.schedule.ScheduleCatalog.FullEntry;
 import dev.cairn.backup.schedule.ScheduleCatalog.LogEntry;
 import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.NewerFormatException;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.base.error.CairnException;
@@ -99,6 +101,9 @@ final class ScheduledCleanup {
   /// Damage is deleted only when a second run has found it too. A file that was just out of reach
   /// for a while therefore costs no backup.
   private void check(FullEntry entry) {
+    try (var full = run.open(entry.name())) {
+      KnownFormat.requireOfFullBackup(full);
+    }
     if (entry.state() == State.GOOD) {
       var found = BackupCatalog.describe(entry.name(), run::open);
       if (found.state() != BackupCatalog.State.COMPLETE) {
@@ -174,8 +179,7 @@ final class ScheduledCleanup {
         .filter(entry -> base != null && entry.backupTs() < base.backupTs())
         .forEach(this::delete);
     for (var ended : plan.logs()) {
-      run.catalog().delete(Invariant.present(logs.remove(ended.name()), "log"));
-      logDeletion(ended.name());
+      delete(Invariant.present(logs.remove(ended.name()), "log"));
     }
     for (var old : plan.truncated()) {
       if (base != null && Invariant.present(logs.get(old.name()), "log").hasOwnFiles()) {
@@ -196,6 +200,19 @@ final class ScheduledCleanup {
       }
       run.lease().incident("cannot delete " + entry.name() + ": " + e.getMessage());
     }
+  }
+
+  private void delete(LogEntry entry) {
+    if (entry.hasOwnFiles()) {
+      try (var files = run.open(entry.name())) {
+        KnownFormat.requireOfLog(files, LogIndexReader::fetchAll);
+      } catch (NewerFormatException e) {
+        run.lease().incident("cannot delete " + entry.name() + ": " + e.getMessage());
+        return;
+      }
+    }
+    run.catalog().delete(entry);
+    logDeletion(entry.name());
   }
 
   private static void logDeletion(String name) {
@@ -238,7 +255,9 @@ final class ScheduledCleanup {
       intactTs = intactFrom(config);
     } catch (StorageException e) {
       run.lease().progress().clearRecoverableFromTs();
-      if (!running.hasOwnFiles() || (task.getPaused() && task.getError().isEmpty())) {
+      if (e instanceof NewerFormatException
+          || !running.hasOwnFiles()
+          || (task.getPaused() && task.getError().isEmpty())) {
         throw e;
       }
       new ScheduledLog(run).replaceUnreadable(task, String.valueOf(e.getMessage()));

@@ -4,6 +4,7 @@ import dev.cairn.backup.full.BackupVerifier;
 import dev.cairn.backup.history.StoreClaims;
 import dev.cairn.backup.schedule.ScheduleCatalog;
 import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.NewerFormatException;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.backup.storage.Storages;
@@ -108,11 +109,13 @@ record ScheduledRun(
   }
 
   /// Reads every file of a full backup, and returns the first problem of its data. Throws
-  /// [CairnException] if the storage fails.
+  /// [CairnException] if the storage fails, or the format is newer.
   Optional<String> verify(String name) {
     try (var backup = open(name)) {
       try {
         return new BackupVerifier(backup).verify(_ -> lease.check()).stream().findFirst();
+      } catch (NewerFormatException e) {
+        throw e;
       } catch (StorageException e) {
         return Optional.of(String.valueOf(e.getMessage()));
       }

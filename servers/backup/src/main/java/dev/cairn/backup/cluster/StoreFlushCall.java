@@ -2,7 +2,6 @@ package dev.cairn.backup.cluster;
 
 import com.google.common.util.concurrent.ListenableFuture;
 import dev.cairn.base.env.Interrupts;
-import dev.cairn.base.error.ReleasedMessages;
 import dev.cairn.client.internal.ClusterConnection;
 import io.grpc.Status;
 import java.time.Duration;
@@ -43,26 +42,14 @@ record StoreFlushCall(Store store, ListenableFuture<FlushNowResponse> response) 
   }
 
   boolean isUnavailable() {
-    return hasStatus(Status.Code.UNAVAILABLE);
+    return response.state() == Future.State.FAILED
+        && Status.fromThrowable(response.exceptionNow()).getCode() == Status.Code.UNAVAILABLE;
   }
 
   /// Whether the store has responded that it runs no task.
   boolean isIdle() {
-    if (response.state() != Future.State.SUCCESS) {
-      return hasStatus(Status.Code.UNIMPLEMENTED);
-    }
-    return response.resultNow().getResultsList().stream().allMatch(StoreFlushCall::isIdle);
-  }
-
-  private static boolean isIdle(FlushResult result) {
-    return result.getCairnIdle()
-        || result.getErrorMessage().equals(ReleasedMessages.LOG_TASK_PAUSED)
-        || result.getErrorMessage().equals(ReleasedMessages.LOG_TASK_STOPPED);
-  }
-
-  private boolean hasStatus(Status.Code code) {
-    return response.state() == Future.State.FAILED
-        && Status.fromThrowable(response.exceptionNow()).getCode() == code;
+    return response.state() == Future.State.SUCCESS
+        && response.resultNow().getResultsList().stream().allMatch(FlushResult::getCairnIdle);
   }
 
   /// Why the store has not flushed, with its id and address; empty if it has.
@@ -80,7 +67,6 @@ record StoreFlushCall(Store store, ListenableFuture<FlushNowResponse> response) 
 
   private static String describe(Status status) {
     return switch (status.getCode()) {
-      case UNIMPLEMENTED -> "has no log backup and must be upgraded";
       case CANCELLED, DEADLINE_EXCEEDED -> "has not finished its flush";
       case UNAVAILABLE -> "is unavailable: " + reason(status);
       default -> "failed with " + status.getCode() + ": " + reason(status);

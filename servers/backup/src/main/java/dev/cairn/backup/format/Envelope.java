@@ -4,6 +4,7 @@ import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
 import com.github.luben.zstd.ZstdInputStreamNoFinalizer;
 import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.NewerFormatException;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.backup.storage.UnusableDataException;
 import java.io.ByteArrayInputStream;
@@ -118,17 +119,15 @@ final class Envelope {
     }
     var header = ByteBuffer.wrap(file, MAGIC.length, HEADER_BYTES - MAGIC.length);
     int version = Byte.toUnsignedInt(header.get());
-    if (version != VERSION) {
-      throw new UnusableDataException(
-          where
-              + " has backup format version "
-              + version
-              + ", but this release reads version "
-              + VERSION);
+    if (version > VERSION) {
+      throw NewerFormatException.ofVersion(where, version, VERSION);
     }
     byte code = header.get();
     int length = header.getInt();
-    if (code != kind.code || length < 0 || length > ExternalStorage.OBJECT_BYTES_MAX) {
+    if (version != VERSION
+        || code != kind.code
+        || length < 0
+        || length > ExternalStorage.OBJECT_BYTES_MAX) {
       throw new UnusableDataException(where + " is corrupt: it has the wrong kind or length");
     }
     try {

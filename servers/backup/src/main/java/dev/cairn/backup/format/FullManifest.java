@@ -22,7 +22,7 @@ import kvproto.keyspacepb.KeyspaceMeta;
 /// @param finishedTs a timestamp allocated after the last segment was read
 /// @param segments only those that are in no part, in key order; [#forEachSegment] has all. All
 ///   segments together cover the key space exactly once.
-/// @param parts stored only if there are any, so release 0.4 refuses exactly the backups with parts
+/// @param parts stored only if there are any
 public record FullManifest(
     long clusterId,
     RawFormat rawFormat,
@@ -46,7 +46,7 @@ public record FullManifest(
   /// @param position that of the snapshot
   /// @param rawPairs how many of the records are raw
   /// @param damagedKeys the first [DamagedKeys#NAMED_MAX] keys that are left out. The field is
-  ///   stored only if there are any, so release 0.4 refuses exactly the incomplete backups.
+  ///   stored only if there are any.
   public record Segment(
       KeyRange range,
       Position position,

@@ -11,8 +11,10 @@ import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.NewerFormatException;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.backup.storage.UnusableDataException;
 import dev.cairn.base.bytes.Key;
@@ -23,7 +25,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Writes and reads manifests: records as JSON in an [Envelope], with keys in hexadecimal.
+///
+/// A manifest may have the field `version`, and has version 1 without it. Readers refuse unknown
+/// fields. So a new field needs a new version, which is written only once the `FormatGate` allows
+/// the level that adds it.
 public final class JsonFile {
+  /// The highest version that this release reads. It is written without the field.
+  private static final int VERSION = 1;
+
+  private static final String VERSION_FIELD = "version";
+
   private static final ObjectMapper MAPPER =
       new ObjectMapper()
           .enable(
@@ -53,7 +64,8 @@ public final class JsonFile {
     }
   }
 
-  /// Returns null if there is no such file. Throws [StorageException] if it is invalid.
+  /// Returns null if there is no such file. Throws [StorageException] if it is invalid, and
+  /// [NewerFormatException] if it has a later version or an unknown field.
   public static <T extends Record> @Nullable T read(
       ExternalStorage storage, String name, Class<T> type) {
     byte[] file = storage.read(name);
@@ -62,14 +74,52 @@ public final class JsonFile {
 
   /// `where` names the file in errors.
   static <T extends Record> T decode(byte[] file, String where, Class<T> type) {
+    byte[] json = Envelope.open(Envelope.Kind.JSON, file, where);
     try {
-      T manifest = reader(type).readValue(Envelope.open(Envelope.Kind.JSON, file, where));
+      T manifest = reader(type).readValue(json);
       if (manifest == null) {
         throw new StorageException(where + " is empty");
       }
       return manifest;
     } catch (IOException e) {
-      throw new StorageException(where + " is not a valid " + type.getSimpleName(), e);
+      checkVersion(json, where);
+      var problem = where + " is not a valid " + type.getSimpleName();
+      throw e instanceof UnrecognizedPropertyException unknown
+          ? new NewerFormatException(
+              problem + ": it has the unknown field " + unknown.getPropertyName(), e)
+          : new StorageException(problem, e);
+    }
+  }
+
+  private static void checkVersion(byte[] json, String where) {
+    try {
+      long version = MAPPER.readTree(json).path(VERSION_FIELD).asLong(VERSION);
+      if (version > VERSION) {
+        throw NewerFormatException.ofVersion(where, version, VERSION);
+      }
+    } catch (IOException _) {
+      // The caller reports that it is invalid.
+    }
+  }
+
+  /// Call it before deleting what a manifest describes. Throws [NewerFormatException] as [#read]
+  /// does. A missing or damaged file passes.
+  public static void requireKnownFormat(
+      ExternalStorage storage, String name, Class<? extends Record> type) {
+    byte[] file;
+    try {
+      file = storage.read(name);
+    } catch (UnusableDataException _) {
+      return;
+    }
+    try {
+      if (file != null) {
+        var _ = decode(file, name + " in " + storage.location(), type);
+      }
+    } catch (NewerFormatException e) {
+      throw e;
+    } catch (StorageException _) {
+      // It is damaged.
     }
   }
 

@@ -50,6 +50,7 @@ public record LogEvents<T extends Record>(String directory, Class<T> type) {
   }
 
   public void delete(ExternalStorage log, long ts) {
+    JsonFile.requireKnownFormat(log, name(ts), type);
     log.delete(name(ts));
   }
 

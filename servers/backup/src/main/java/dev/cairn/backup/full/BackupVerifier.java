@@ -10,6 +10,7 @@ import dev.cairn.backup.format.ManifestPart;
 import dev.cairn.backup.format.RecordFile;
 import dev.cairn.backup.history.HistoryFile;
 import dev.cairn.backup.storage.ExternalStorage;
+import dev.cairn.backup.storage.NewerFormatException;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.backup.storage.StorageUnavailableException;
 import dev.cairn.base.bytes.Key;
@@ -87,7 +88,7 @@ public final class BackupVerifier {
       if (problems.size() < PROBLEMS_MAX) {
         check.run();
       }
-    } catch (StorageUnavailableException e) {
+    } catch (StorageUnavailableException | NewerFormatException e) {
       throw e;
     } catch (StorageException e) {
       problems.add(String.valueOf(e.getMessage()));

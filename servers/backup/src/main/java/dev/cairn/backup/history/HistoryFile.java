@@ -67,7 +67,7 @@ public record HistoryFile(long history, List<Claim> claims) {
   /// @param pd makes the call `ClaimFullBackup`
   /// @param hasData whether the backup keeps data from before this call
   public static void claimFullBackup(
-      ExternalStorage full, Function<ClaimRequest, Optional<ClaimResponse>> pd, boolean hasData) {
+      ExternalStorage full, Function<ClaimRequest, ClaimResponse> pd, boolean hasData) {
     var claims = new ArrayList<Claim>();
     var request = ClaimRequest.newBuilder().setIssue(true);
     read(full, OF_FULL)
@@ -77,10 +77,7 @@ public record HistoryFile(long history, List<Claim> claims) {
           claims.addAll(earlier.claims);
         });
     claims.forEach(claim -> request.addFound(claim.encode()));
-    var response = pd.apply(request.build()).orElse(null);
-    if (response == null) {
-      return;
-    }
+    var response = pd.apply(request.build());
     if (!response.getRefusal().isEmpty()) {
       throw new StorageException(
           "cannot continue the backup in %s, because %s; use another location"

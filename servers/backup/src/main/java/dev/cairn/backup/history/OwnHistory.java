@@ -3,7 +3,6 @@ package dev.cairn.backup.history;
 import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.rpc.placement.PdClient;
-import java.util.Optional;
 import kvproto.cairnpb.ClaimRequest;
 import kvproto.cairnpb.ClaimResponse;
 
@@ -11,7 +10,7 @@ import kvproto.cairnpb.ClaimResponse;
 public record OwnHistory(PdClient pd) {
   /// The id of the current history's catalog in a schedule's storage.
   public long catalog() {
-    long history = ask(ClaimRequest.newBuilder()).map(one -> one.getHistory().getId()).orElse(0L);
+    long history = ask(ClaimRequest.newBuilder()).getHistory().getId();
     return history == 0 ? PdClient.await(pd.clusterId()) : history;
   }
 
@@ -22,19 +21,16 @@ public record OwnHistory(PdClient pd) {
         .ifPresent(file -> {
           var request = ClaimRequest.newBuilder();
           file.claims().forEach(claim -> request.addFound(claim.encode()));
-          var refusal =
-              ask(request)
-                  .filter(response -> response.getHistory().getId() == file.history())
-                  .map(ClaimResponse::getRefusal)
-                  .orElse("");
-          if (!refusal.isEmpty()) {
+          var response = ask(request);
+          var refusal = response.getRefusal();
+          if (response.getHistory().getId() == file.history() && !refusal.isEmpty()) {
             throw new StorageException(
                 "cannot use the log in %s, because %s".formatted(log.location(), refusal));
           }
         });
   }
 
-  private Optional<ClaimResponse> ask(ClaimRequest.Builder request) {
+  private ClaimResponse ask(ClaimRequest.Builder request) {
     return PdClient.await(pd.logTask().claimFullBackup(request.build()));
   }
 }

@@ -5,7 +5,6 @@ import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.backup.storage.StorageUnavailableException;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -27,12 +26,11 @@ import org.slf4j.LoggerFactory;
 /// Of two copies that do so at once, at least one sees the other's claim. A copy that is behind
 /// stops at the first step, and so does not disturb the other.
 ///
-/// Thread-safe. Calls block, and throw [OtherHistoryException] if PD refuses. They claim nothing
-/// while PD's leader is of a release without claims.
+/// Thread-safe. Calls block, and throw [OtherHistoryException] if PD refuses.
 public final class StoreClaims {
   private static final Logger log = LoggerFactory.getLogger(StoreClaims.class);
 
-  private final Function<ClaimRequest, Optional<ClaimResponse>> pd;
+  private final Function<ClaimRequest, ClaimResponse> pd;
   private final Supplier<ClaimingStore> self;
   private final DiskCounter disk;
   private long counter;
@@ -41,9 +39,7 @@ public final class StoreClaims {
   /// @param pd makes the call `ClaimBackupStorage`
   /// @param self describes the store, without its disk counter
   public StoreClaims(
-      Function<ClaimRequest, Optional<ClaimResponse>> pd,
-      Supplier<ClaimingStore> self,
-      DiskCounter disk) {
+      Function<ClaimRequest, ClaimResponse> pd, Supplier<ClaimingStore> self, DiskCounter disk) {
     this.pd = pd;
     this.self = self;
     this.disk = disk;
@@ -53,9 +49,8 @@ public final class StoreClaims {
   public void claimLog(ExternalStorage storage, long taskStartTs) {
     var files = ClaimFiles.ofLog(storage, taskStartTs);
     var request = ClaimRequest.newBuilder().setTaskStartTs(taskStartTs).build();
-    claim(files, () -> listOrReadLast(files), request)
-        .ifPresent(
-            response -> JsonFile.write(storage, HistoryFile.OF_LOG, HistoryFile.of(response)));
+    var response = claim(files, () -> listOrReadLast(files), request);
+    JsonFile.write(storage, HistoryFile.OF_LOG, HistoryFile.of(response));
   }
 
   /// A store needs no right to list a log's storage. It then misses a copy that claims at the same
@@ -83,9 +78,9 @@ public final class StoreClaims {
   }
 
   /// Claims the catalog of a history, and returns PD's record of that history.
-  public Optional<BackupHistoryRecord> claimCatalog(ClaimFiles files, long history) {
+  public BackupHistoryRecord claimCatalog(ClaimFiles files, long history) {
     return claim(files, files::list, ClaimRequest.newBuilder().setHistoryId(history).build())
-        .map(ClaimResponse::getHistory);
+        .getHistory();
   }
 
   /// Only checks the claims on a catalog, which needs no room in the storage.
@@ -93,14 +88,12 @@ public final class StoreClaims {
     var _ = ask(ClaimRequest.newBuilder().setHistoryId(history), files.list());
   }
 
-  private Optional<ClaimResponse> claim(
+  private ClaimResponse claim(
       ClaimFiles files, Supplier<List<Claim>> lister, ClaimRequest request) {
     var before = lister.get();
     var response = ask(request.toBuilder().setIssue(true), before);
-    if (response.isEmpty()) {
-      return response;
-    }
-    var own = Claim.of(response.get().getClaimsList().getLast());
+
+    var own = Claim.of(response.getClaimsList().getLast());
     files.add(own);
     var checked = Set.copyOf(before);
     var appeared =
@@ -119,10 +112,9 @@ public final class StoreClaims {
   }
 
   /// @param found oldest first
-  private synchronized Optional<ClaimResponse> ask(
-      ClaimRequest.Builder request, List<Claim> found) {
-    if (!isDiskChecked && !checkDisk()) {
-      return Optional.empty();
+  private synchronized ClaimResponse ask(ClaimRequest.Builder request, List<Claim> found) {
+    if (!isDiskChecked) {
+      checkDisk();
     }
     if (request.getIssue() && disk.raiseTo(counter + 1)) {
       counter++;
@@ -130,24 +122,22 @@ public final class StoreClaims {
     var lastOfTerm = new TreeMap<Long, BackupClaim>();
     found.forEach(claim -> lastOfTerm.put(claim.term(), claim.encode()));
     var response = send(request.addAllFound(lastOfTerm.values()));
-    if (response.isPresent() && !response.get().getRefusal().isEmpty()) {
-      throw new OtherHistoryException(response.get().getRefusal());
+    if (!response.getRefusal().isEmpty()) {
+      throw new OtherHistoryException(response.getRefusal());
     }
     return response;
   }
 
-  /// Tells PD if the store has gone back to a copy without it. Returns false if PD has no claims.
-  private boolean checkDisk() {
+  /// Tells PD if the store has gone back to a copy without it.
+  private void checkDisk() {
     counter = disk.read();
-    var response = send(ClaimRequest.newBuilder());
-    if (response.isPresent() && response.get().getDiskCounter() > counter) {
-      response = send(ClaimRequest.newBuilder().setDiskWentBack(true));
+    if (send(ClaimRequest.newBuilder()).getDiskCounter() > counter) {
+      var _ = send(ClaimRequest.newBuilder().setDiskWentBack(true));
     }
-    isDiskChecked = response.isPresent();
-    return isDiskChecked;
+    isDiskChecked = true;
   }
 
-  private Optional<ClaimResponse> send(ClaimRequest.Builder request) {
+  private ClaimResponse send(ClaimRequest.Builder request) {
     return pd.apply(request.setStore(self.get().toBuilder().setDiskCounter(counter)).build());
   }
 }

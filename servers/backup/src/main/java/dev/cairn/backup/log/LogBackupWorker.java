@@ -8,7 +8,6 @@ import dev.cairn.base.env.Env;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Loops;
 import dev.cairn.base.env.Periodic;
-import dev.cairn.base.error.ReleasedMessages;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.mvcc.read.ConcurrencyManager;
@@ -32,6 +31,7 @@ import org.slf4j.LoggerFactory;
 /// force flushes. Thread-safe.
 public final class LogBackupWorker implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(LogBackupWorker.class);
+  private static final String PAUSED = "the log backup task is paused";
   private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(2);
   private static final int SCAN_THREADS = 2;
   private static final int QUEUE_MAX = 256;
@@ -135,7 +135,7 @@ public final class LogBackupWorker implements AutoCloseable {
   private CompletableFuture<?> follow(@Nullable LogTask task) {
     mayHaveTask = task != null;
     if (task == null || task.startTs() != taskStartTs) {
-      endSession(ReleasedMessages.LOG_TASK_STOPPED, true);
+      endSession("the log backup task was stopped", true);
       taskStartTs = task == null ? 0 : task.startTs();
       unreported = List.of();
       raw = RawGapReport.NONE;
@@ -143,7 +143,7 @@ public final class LogBackupWorker implements AutoCloseable {
     }
     var running = session;
     if (task == null || task.paused()) {
-      endSession(ReleasedMessages.LOG_TASK_PAUSED, true);
+      endSession(PAUSED, true);
     } else if (running != null && running.task().storage().equals(task.storage())) {
       running.update(task);
     } else if (fatalError.isEmpty()) {
@@ -287,7 +287,7 @@ public final class LogBackupWorker implements AutoCloseable {
                 request.complete(List.of());
               } else if (started == null) {
                 boolean idle = fatalError.isEmpty();
-                var error = idle ? ReleasedMessages.LOG_TASK_PAUSED : fatalError;
+                var error = idle ? PAUSED : fatalError;
                 request.complete(List.of(new FlushResult(task.get().name(), false, error, idle)));
               } else {
                 enqueue(started, request, waits);

@@ -61,8 +61,7 @@ public final class ScheduleCatalog {
   /// A full backup. Until it is verified, `backupTs` is a lower bound and the other numbers are 0.
   ///
   /// @param earliestPoint see [FullManifest#earliestPoint]
-  /// @param hasManifestParts stored only if true. Release 0.4 then leaves the entry out, where it
-  ///   would otherwise take the backup for damaged and delete it.
+  /// @param hasManifestParts stored only if true.
   public record FullEntry(
       String name,
       State state,

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /// External storage failed, or holds something that cannot be used. The message has no secrets.
 public sealed class StorageException extends CairnException
-    permits StorageUnavailableException, UnusableDataException {
+    permits NewerFormatException, StorageUnavailableException, UnusableDataException {
   private static final long serialVersionUID = 1;
 
   public StorageException(String message) {

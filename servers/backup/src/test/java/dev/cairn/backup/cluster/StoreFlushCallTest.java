@@ -17,10 +17,9 @@ final class StoreFlushCallTest {
   }
 
   @Test
-  void anIdleStoreIsKnownByItsFieldOrByTheTextOfAnOlderStore() {
+  void anIdleStoreIsKnownByItsField() {
     assertThat(isIdle("other words", true)).isTrue();
-    assertThat(isIdle("the log backup task is paused", false)).isTrue();
-    assertThat(isIdle("the log backup task was stopped", false)).isTrue();
+
     assertThat(isIdle("task is flushing", false)).isFalse();
   }
 }

@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.backup.format.FlushManifest;
+import dev.cairn.backup.format.JsonFile;
 import dev.cairn.backup.format.LogHeader;
 import dev.cairn.backup.format.Position;
+import dev.cairn.backup.schedule.KnownFormat;
+import dev.cairn.backup.storage.NewerFormatException;
 import dev.cairn.base.bytes.KeyRange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -183,5 +186,21 @@ final class LogTruncationTest {
 
   private String unlisted(long store, long ts) {
     return backup.dataFile(store, ts, List.of()).name();
+  }
+
+  record Newer(int version) {}
+
+  @Test
+  void aLogWithAManifestOfANewerVersionIsNotTruncated() {
+    var first = backup.flush(1, 100, entry(1, 90, raw("a", "1")));
+    backup.flush(1, 120);
+    JsonFile.write(backup.log, first.objectName(), new Newer(2));
+    var before = backup.log.list("");
+
+    assertThatThrownBy(() -> LogTruncation.truncate(backup.log, 110, false))
+        .isInstanceOf(NewerFormatException.class);
+    assertThatThrownBy(() -> KnownFormat.requireOfLog(backup.log, List::forEach))
+        .isInstanceOf(NewerFormatException.class);
+    assertThat(backup.log.list("")).isEqualTo(before);
   }
 }

@@ -3,7 +3,7 @@ package dev.cairn.mvcc.command;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.MemComparable;
-import dev.cairn.base.error.ReleasedMessages;
+import dev.cairn.base.format.TikvErrorTexts;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.mvcc.record.StoredKeys;
@@ -40,7 +40,7 @@ public final class SafePointCheck {
         "timestamp %s%s %s, and so too old; use a newer one, or raise gc-life-time"
             .formatted(
                 Long.toUnsignedString(timestamp),
-                ReleasedMessages.BELOW_SAFE_POINT,
+                TikvErrorTexts.BELOW_SAFE_POINT,
                 Long.toUnsignedString(safePoint)));
   }
 }

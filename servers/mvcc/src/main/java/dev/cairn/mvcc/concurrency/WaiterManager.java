@@ -89,7 +89,7 @@ public final class WaiterManager {
       this(waiter, holder, key, false, ByteString.EMPTY);
     }
 
-    /// Ignores the tag, which a detector of an older release does not return.
+    /// Ignores the tag.
     private boolean isSameWait(Edge other) {
       return waiter == other.waiter && holder == other.holder && key.equals(other.key);
     }

@@ -31,9 +31,10 @@ import org.slf4j.LoggerFactory;
 ///
 /// The first row covers bootstrap, and the change of format that a cluster without data allows: a
 /// store that has data does not start with another format, so it cannot report one. The second row
-/// covers clusters of earlier releases, and a PD that was recovered without a metadata file.
+/// covers stored metadata without the record, and a PD that was recovered without a metadata file.
 ///
-/// Reports are not persisted, because a store can change while an older PD leads. Not thread-safe.
+/// Reports are not persisted, because a store can change while another member leads. Not
+/// thread-safe.
 public final class RawFormatRegistry {
   private static final Logger log = LoggerFactory.getLogger(RawFormatRegistry.class);
 
@@ -99,7 +100,7 @@ public final class RawFormatRegistry {
                     : ""));
   }
 
-  /// Notes that a store has registered. `format` is null if its release does not report one.
+  /// Notes that a store has registered. `format` is null if it reports none.
   void onRegistered(long store, @Nullable RawFormat format) {
     if (format == null) {
       reports.remove(store);

@@ -8,6 +8,6 @@ import org.jspecify.annotations.Nullable;
 /// @param rawFormat null if not reported
 /// @param messageLimit the size in bytes of the largest gRPC message it accepts; 0 if not reported
 public record StoreSettings(@Nullable RawFormat rawFormat, long messageLimit) {
-  /// What releases up to 0.2 report.
+  /// Nothing is reported.
   public static final StoreSettings UNKNOWN = new StoreSettings(null, 0);
 }

@@ -10,8 +10,6 @@ import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.config.ConfigText;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.base.format.FormatGate;
-import dev.cairn.base.format.FormatLevel;
 import dev.cairn.net.http.TidbSetConfig;
 import dev.cairn.net.json.Json;
 import dev.cairn.net.status.StatusReply;
@@ -39,11 +37,6 @@ import org.jspecify.annotations.Nullable;
 /// see [TidbSetConfig].
 public final class SettingsRoutes {
   private static final String TASK_FLUSH_INTERVAL_DEFAULT = "30s";
-  private static final List<String> RAFT_TIMERS =
-      List.of(
-          "raftstore.raft-base-tick-interval",
-          "raftstore.raft-election-timeout-ticks",
-          "raftstore.raft-store-max-leader-lease");
 
   /// TiKV's current names of the settings that have another name in Cairn.
   private static final List<String> TIKV_NAMES =
@@ -72,8 +65,7 @@ public final class SettingsRoutes {
     }
   }
 
-  private record ChangeHandler(LiveSettings settings, FormatGate format)
-      implements StatusRoute.Handler {
+  private record ChangeHandler(LiveSettings settings) implements StatusRoute.Handler {
     @Override
     public StatusReply answer(String body) {
       return respond(body, Outcome::toJson);
@@ -86,7 +78,7 @@ public final class SettingsRoutes {
 
     private StatusReply respond(String body, Function<Outcome, StatusReply> render) {
       try {
-        return render.apply(change(settings, format, body));
+        return render.apply(change(settings, body));
       } catch (CairnException failure) {
         int status = failure.code() == ErrorCode.CONFIG_INVALID ? 400 : 500;
         return StatusReply.text(status, failure.getMessage() + "\n");
@@ -96,9 +88,9 @@ public final class SettingsRoutes {
 
   private SettingsRoutes() {}
 
-  public static List<StatusRoute> of(LiveSettings settings, FormatGate format) {
+  public static List<StatusRoute> of(LiveSettings settings) {
     return List.of(
-        StatusRoutes.config(() -> show(settings)).with(new ChangeHandler(settings, format)),
+        StatusRoutes.config(() -> show(settings)).with(new ChangeHandler(settings)),
         new StatusRoute(
             "/config/changed",
             _ -> StatusReply.json(Json.MAPPER.valueToTree(settings.changed()).toString())));
@@ -134,10 +126,10 @@ public final class SettingsRoutes {
     json.withObject(path.head()).set(path.last().getMatchingProperty(), value);
   }
 
-  private static Outcome change(LiveSettings settings, FormatGate format, String body) {
+  private static Outcome change(LiveSettings settings, String body) {
     var withoutEffect = new TreeSet<String>();
     var changes = translate(parseChanges(body), withoutEffect);
-    checkTimers(changes.keySet(), format);
+
     var afterRestart = settings.change(changes);
     var warnings = new ArrayList<String>();
     if (!withoutEffect.isEmpty()) {
@@ -155,19 +147,6 @@ public final class SettingsRoutes {
           }
         });
     return new Outcome(afterRestart, warnings);
-  }
-
-  /// A leader of release 0.2 or earlier takes its lease as if all voters had its timers. Only
-  /// format level 3 proves that there is none.
-  private static void checkTimers(Collection<String> keys, FormatGate format) {
-    for (var key : RAFT_TIMERS) {
-      if (keys.contains(key) && !format.allows(FormatLevel.LEVEL_3)) {
-        throw new CairnException(
-            ErrorCode.CONFIG_INVALID,
-            key
-                + " cannot be changed below format level 3: a store of release 0.2 or earlier could then answer reads with outdated values; finish the upgrade first, see 'cairn ctl format-level'");
-      }
-    }
   }
 
   private static Map<String, @Nullable String> translate(

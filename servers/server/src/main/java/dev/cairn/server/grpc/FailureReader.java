@@ -3,7 +3,7 @@ package dev.cairn.server.grpc;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import dev.cairn.base.error.ReleasedMessages;
+import dev.cairn.base.format.TikvErrorTexts;
 import dev.cairn.net.status.RequestFailures.Kind;
 import dev.cairn.server.error.Refusals;
 import java.util.List;
@@ -103,7 +103,7 @@ final class FailureReader {
     var reason =
         reason(
             error,
-            error.getMessage().startsWith(ReleasedMessages.PROPOSAL_DROPPED)
+            error.getMessage().startsWith(TikvErrorTexts.PROPOSAL_DROPPED)
                 ? "proposal_dropped"
                 : "region_error");
     return new Failure(

@@ -3,7 +3,6 @@ package dev.cairn.server.pd;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Periodic;
 import dev.cairn.rpc.placement.ClusterTimeClient;
-import dev.cairn.rpc.placement.LogTaskClient;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,17 +15,13 @@ public record ClockReporter(ClusterClock clock, ClusterTimeClient pd, Loop loop)
   private static final Logger log = LoggerFactory.getLogger(ClockReporter.class);
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  /// Completes when the clock has the cluster's time, or PD is of a release without it. That takes
-  /// one call, unless the store's clock differs from a new PD leader's provisional time.
+  /// Completes when the clock has the cluster's time. That takes one call, unless the store's clock
+  /// differs from a new PD leader's provisional time.
   ///
   /// @param store 0 if the store has no id yet
   public CompletableFuture<Void> synchronize(long store) {
     return report(store)
-        .thenCompose(_ -> clock.isKnown() ? CompletableFuture.completedFuture(null) : retry(store))
-        .exceptionallyCompose(failure ->
-            LogTaskClient.isUnsupported(failure)
-                ? CompletableFuture.completedFuture(null)
-                : CompletableFuture.failedFuture(failure));
+        .thenCompose(_ -> clock.isKnown() ? CompletableFuture.completedFuture(null) : retry(store));
   }
 
   private CompletableFuture<Void> retry(long store) {

@@ -1,7 +1,7 @@
 package dev.cairn.server.trace;
 
 import dev.cairn.base.bytes.Key;
-import dev.cairn.base.error.ReleasedMessages;
+import dev.cairn.net.debug.DiagnosticsService;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -84,6 +84,6 @@ public final class SlowLog implements CompletedRequest.Listener {
     var source = request.context().getRequestSource();
     line = source.isEmpty() ? line : line.addKeyValue("source", source);
     (suppressed == 0 ? line : line.addKeyValue("suppressed", suppressed))
-        .log(ReleasedMessages.SLOW_REQUEST);
+        .log(DiagnosticsService.SLOW_REQUEST);
   }
 }

@@ -2,7 +2,7 @@ package dev.cairn.server.txn;
 
 import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.base.bytes.Printable;
-import dev.cairn.base.error.ReleasedMessages;
+import dev.cairn.base.format.TikvErrorTexts;
 import dev.cairn.rpc.txn.RequestSources;
 import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.RequestOrigin;
@@ -60,7 +60,7 @@ final class TidbKeys {
   static String refusal(String command, byte[] key) {
     return command
         + " to a store of API V2 takes only TiDB's keys "
-        + ReleasedMessages.API_V1_KEYS
+        + TikvErrorTexts.API_V1_KEYS
         + ", not '"
         + Printable.of(key)
         + "'; configure the client for API V2 and a keyspace, such as DEFAULT";

@@ -3,7 +3,7 @@ package dev.cairn.server.txn;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.Printable;
-import dev.cairn.base.error.ReleasedMessages;
+import dev.cairn.base.format.TikvErrorTexts;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.record.StoredKeys;
@@ -164,14 +164,12 @@ public record TxnRules(RawFormat format, int keyBytesMax, long responseBytesMax)
     return context.getApiVersion() == APIVersion.V2 ? first == 'x' : first == 'm' || first == 't';
   }
 
-  /// PD of releases up to 0.2 detects API V2 by the words "to a store of API V2 takes keys of", so
-  /// they must not change.
   private static String invalidKeyMessage(String command, Context context, byte[] key) {
     return command
         + " to a store of API V2 takes keys of "
         + (context.getApiVersion() == APIVersion.V2
             ? "'x' followed by a three-byte keyspace id"
-            : "'m' or 't' " + ReleasedMessages.API_V1_KEYS)
+            : "'m' or 't' " + TikvErrorTexts.API_V1_KEYS)
         + ", not '"
         + Printable.of(key)
         + "'";

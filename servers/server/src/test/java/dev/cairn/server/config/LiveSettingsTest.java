@@ -8,7 +8,6 @@ import dev.cairn.base.config.ByteSize;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.base.format.FormatLevel;
 import dev.cairn.net.status.StatusReply;
 import dev.cairn.net.status.StatusRoute;
 import dev.cairn.server.memory.MemoryPlan;
@@ -41,8 +40,6 @@ final class LiveSettingsTest {
     this.file = dir.resolve("SETTINGS");
     this.settings = open();
   }
-
-  private FormatLevel level = FormatLevel.SUPPORTED;
 
   private LiveSettings open() {
     return LiveSettings.open(SystemEnv.create().disk(), started, MEMORY);
@@ -138,20 +135,10 @@ final class LiveSettingsTest {
   }
 
   private StatusRoute route(String path) {
-    return SettingsRoutes.of(settings, () -> level).stream()
+    return SettingsRoutes.of(settings).stream()
         .filter(one -> one.path().equals(path))
         .findFirst()
         .orElseThrow();
-  }
-
-  @Test
-  void raftTimersCannotChangeWhileAStoreMayAssumeEqualOnes() {
-    var change = "{\"raftstore.raft-election-timeout-ticks\": 8}";
-    level = FormatLevel.LEVEL_2;
-    assertThat(post(change).text()).contains("below format level 3");
-    assertThat(settings.changed()).isEmpty();
-    level = FormatLevel.LEVEL_3;
-    assertThat(post(change).text()).contains("after_restart");
   }
 
   @Test

@@ -251,8 +251,8 @@ final class RegionPeer implements PeerRegistry.OpenPeer {
   }
 
   @Override
-  public void onQuorumResponse(long sentAtNanos, boolean promised) {
-    lease.onQuorumResponse(sentAtNanos, promised);
+  public void onQuorumResponse(long sentAtNanos) {
+    lease.onQuorumResponse(sentAtNanos);
   }
 
   @Override

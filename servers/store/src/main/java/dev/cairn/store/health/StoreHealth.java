@@ -176,7 +176,7 @@ public final class StoreHealth implements AutoCloseable {
     if (status == null || status.diskHung() || status.phase() == Phase.STOPPING) {
       return false;
     }
-    // A store of an older release may be just as slow, but cannot be worse than hung.
+    // A store that has not reported its latency may be just as slow, but cannot be worse than hung.
     return status.isKnown()
         ? status.diskLatencyMillis() <= state.degradedMillis() / LATENCY_RATIO
         : state.hung();

@@ -37,11 +37,10 @@ public final class LeaseKeeper {
     return true;
   }
 
-  /// Without a promise, the response proves leadership only until `sentAtNanos`.
-  public void onQuorumResponse(long sentAtNanos, boolean promised) {
+  public void onQuorumResponse(long sentAtNanos) {
     // Until an entry of its own term is applied, a new leader may lack acknowledged writes.
     if (group.leaseAllowed() && termStartIndex > 0 && group.applied() >= termStartIndex) {
-      lease.renew(sentAtNanos, promised ? Long.MAX_VALUE : 0);
+      lease.renew(sentAtNanos);
     }
   }
 }

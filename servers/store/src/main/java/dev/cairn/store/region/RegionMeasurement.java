@@ -12,7 +12,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// The size and the buckets of a Region, with what they were derived from. A saved one is only a
-/// hint, which earlier releases ignore.
+/// hint.
 ///
 /// ```
 /// measurement = version(1) stored(8) bucket-size(8) bytes(8) keys(8) versions(8) start end bucket*

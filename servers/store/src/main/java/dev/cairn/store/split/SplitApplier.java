@@ -64,7 +64,7 @@ public final class SplitApplier {
   }
 
   /// Whether [SplitReplay] would find the new Regions missing after a crash, and could apply all
-  /// entries up to this split. Older releases have no such replay.
+  /// entries up to this split.
   private boolean isReplayable(RegionApplier applier, List<Region> created) {
     return services.pd().formatLevel().includes(FormatLevel.LEVEL_3)
         && created.stream().allMatch(child -> services.localState(child.id()).isEmpty())

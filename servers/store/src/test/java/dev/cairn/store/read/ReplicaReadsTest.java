@@ -96,7 +96,7 @@ final class ReplicaReadsTest {
   void withoutALeaseAResolvedTsWaitsForALaterHeartbeat() {
     var clock = SystemEnv.create().clock();
     var lease = new Lease(1);
-    lease.renew(clock.monotonicNanos() - 1, 0);
+    lease.renew(clock.monotonicNanos() - 2);
     withLeader(
         lease,
         publish -> {
@@ -107,7 +107,7 @@ final class ReplicaReadsTest {
           while (clock.monotonicNanos() - sentAt < 0) {
             Thread.onSpinWait();
           }
-          lease.renew(sentAt, 0);
+          lease.renew(sentAt - 1);
           publish.accept(400);
         });
     assertSentOnly(300);

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.sun.net.httpserver.HttpServer;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.client.CairnClient;
@@ -18,10 +19,13 @@ import dev.cairn.pd.config.PdConfig;
 import dev.cairn.rpc.placement.PdClient;
 import dev.cairn.server.StoreServer;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,7 +63,7 @@ final class FormatLevelTest {
               .POST(
                   HttpRequest.BodyPublishers.ofString(
                       "{\"name\": \"old\", \"peer-urls\": [\"" + FreePorts.nextUrl() + "\"]}"));
-      assertThat(send(join)).contains("PD 'old' supports format level 1");
+      assertThat(send(join)).contains("PD 'old' runs a release older than 0.5");
       assertThatThrownBy(() -> ctl(first, "format-level hold 1"))
           .hasMessageContaining("never lowered");
       assertThatThrownBy(() -> ctl(first, "format-level hold 0"))
@@ -182,6 +186,28 @@ final class FormatLevelTest {
   private static String send(HttpRequest.Builder request) throws IOException, InterruptedException {
     try (var http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
       return http.send(request.build(), HttpResponse.BodyHandlers.ofString()).body();
+    }
+  }
+
+  @Test
+  void aMemberDoesNotJoinALeaderOfAnOlderRelease() throws IOException {
+    var old = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    old.createContext(
+        "/pd/api/v1/config/replicate",
+        exchange -> {
+          try (exchange) {
+            exchange.sendResponseHeaders(200, 0);
+            exchange
+                .getResponseBody()
+                .write("{\"max-replicas\": 3}".getBytes(StandardCharsets.UTF_8));
+          }
+        });
+    old.start();
+    try {
+      assertThatThrownBy(() -> startPd("a", "http://127.0.0.1:" + old.getAddress().getPort()))
+          .hasMessageContaining("the PD leader runs a release older than 0.5");
+    } finally {
+      old.stop(0);
     }
   }
 }

@@ -19,8 +19,7 @@ final class Builds {
       storage = { api-version = 2, enable-ttl = true, reserve-space = "0B" }
       """;
 
-  /// PD learns of changes sooner, and a busy machine does not look like a slow disk. Release 0.2
-  /// lacks the disk settings.
+  /// PD learns of changes sooner, and a busy machine does not look like a slow disk.
   static final String SHORT_TEST_STORE_CONFIG =
       STORE_CONFIG
           + """
@@ -32,20 +31,19 @@ final class Builds {
 
   private Builds() {}
 
-  /// `cairn` of release 0.2.
+  /// `cairn` of the previous release.
   static List<String> released() {
-    return cairn(ReleasedBuild.RELEASE_0_2.classPath());
+    return withControlLibraries(ReleasedBuild.PREVIOUS);
   }
 
-  /// `cairn` of release 0.3, with the libraries of `cairn cluster`.
-  static List<String> firstWithTopologies() {
-    var servers = ReleasedBuild.RELEASE_0_3.classPath();
+  /// `cairn` of release 0.3, whose operator stored no records.
+  static List<String> firstOperator() {
+    return withControlLibraries(ReleasedBuild.RELEASE_0_3);
+  }
+
+  private static List<String> withControlLibraries(ReleasedBuild release) {
+    var servers = release.classPath();
     return cairn(servers + File.pathSeparator + servers.replace("*", "control/*"));
-  }
-
-  /// `cairn` of a release that does not know `security.allow-plaintext`.
-  static List<String> beforePlaintextCheck() {
-    return cairn(ReleasedBuild.RELEASE_0_4.classPath());
   }
 
   /// `cairn` of this build.

@@ -61,13 +61,13 @@ final class HostCommandsIT {
   @Tag("soak")
   void theReleaseOfTheFileJudgesTheSettings() throws IOException {
     site.pack("old", Builds.released());
-    var newSetting = "change-feed.interval = '1s'";
+    var newSetting = "security.allow-plaintext = true";
     var invalid = "[store.s2.config.raftstore]\ncapacity = '9GiB'\nraft-election-timeout-ticks = 1";
 
     site.writeTopology("current", 1, 3, newSetting, "[pd-config]\nlog.level = 'warn'");
     site.cluster("check").assertSuccess();
     site.writeTopology("old", 1, 3, newSetting, "");
-    assertThat(site.cluster("check").output()).contains(error("change-feed") + "unknown key");
+    assertThat(site.cluster("check").output()).contains(error("allow-plaintext") + "unknown key");
     site.writeTopology("current", 1, 3, "", invalid);
     assertThat(site.cluster("check").output()).contains(error("timeout-ticks"), "1 error,");
   }

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// The procedures of docs/operate/keys.md under load, on a cluster that release 0.3 has deployed
-/// and written. Three hosts have a PD member and a store each.
+/// The procedures of docs/operate/keys.md under load, on a cluster that the previous release has
+/// deployed and written. Three hosts have a PD member and a store each.
 @Tag("soak")
 final class KeyChangesIT {
   @RegisterExtension static final NetworkExtension NETWORK = new NetworkExtension();
@@ -34,10 +34,10 @@ final class KeyChangesIT {
   @Test
   void allKeysChangeWithoutAFailedRequest() throws Exception {
     site.startHosts(HOSTS);
-    site.writeForOldCommand(true);
+
     writeTopology("old", "");
     site.deployWithTheOldRelease();
-    site.writeForOldCommand(false);
+
     var firstKey = site.createMasterKey("first.key");
     var secondKey = site.createMasterKey("second.key");
     site.admin(HOSTS, "raw", "put", MARKER, MARKER, "--keyspace=DEFAULT").assertSuccess();
@@ -45,12 +45,10 @@ final class KeyChangesIT {
     try (var load =
         StrictLoad.startWithLongTimeouts(
             site.host(0), site.pdAddresses(HOSTS), site.issueAppCertificate())) {
-      refuseWithTheOldRelease();
+
       assertThat(serversWith(MARKER, "data")).hasSize(2 * HOSTS);
       site.pack("new", Builds.current());
-      writeTopology("new", site.httpServer(1));
-      assertThat(site.cluster("upgrade", "--yes").output())
-          .contains("cannot work with HTTP servers");
+
       writeTopology("new", ENCRYPTED);
       assertThat(site.cluster("upgrade", "--yes").checkedOutput()).doesNotContain(firstKey);
       load.awaitProgress();
@@ -74,18 +72,6 @@ final class KeyChangesIT {
     assertThat(serversWith(secondKey, "keys")).hasSize(2 * HOSTS);
     turnEncryptionOff();
     assertThat(serversWith(secondKey, ".")).isEmpty();
-  }
-
-  private void refuseWithTheOldRelease() throws IOException {
-    writeTopology("old", site.httpServer(1));
-    assertThat(site.cluster("apply", "--yes").output())
-        .contains("HTTP servers need release 0.4", "no server was changed");
-    writeTopology("old", "");
-    assertThat(site.clusterOn(List.of("trust"), "replace-ca", "--yes").output())
-        .contains("upgrade it first");
-    writeTopology("old", ENCRYPTED);
-    assertThat(site.cluster("apply", "--yes").output())
-        .contains("no encryption at rest", "no server was changed");
   }
 
   private void rotateTheMasterKey() throws IOException {

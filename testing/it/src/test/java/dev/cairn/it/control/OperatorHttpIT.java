@@ -15,17 +15,14 @@ final class OperatorHttpIT {
   @RegisterExtension static final NetworkExtension NETWORK = new NetworkExtension();
 
   @Test
-  void theyStartAfterAnUpgradeAndAreChangedOneAtATime() throws Exception {
+  void theyStartDuringAnUpgradeAndAreChangedOneAtATime() throws Exception {
     var network = NETWORK.network();
-    var images = Map.of("old", Builds.firstWithTopologies(), "new", Builds.current());
+    var images = Map.of("old", Builds.released(), "new", Builds.current());
     try (var api = new ApiServer(network.home().resolve("api"));
         var cluster = new RunningResource(api, network, images)) {
       cluster.startOperator(Builds.current());
       cluster.deploy("old", 1, Builds.SHORT_TEST_STORE_CONFIG);
-      cluster.takePodEvents();
       cluster.setHttpServers(2);
-      cluster.awaitWithoutPodEvents("Blocked", "True", "cannot work with HTTP servers");
-      assertThat(cluster.secret("db-store-0").get("roles.toml")).doesNotContain("proxy");
 
       cluster.patch("{'image': 'new'}");
       cluster.awaitReady();

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// The operator against a real API server, under load. It takes over a cluster that the operator of
-/// release 0.3 has deployed with the image of release 0.2, upgrades it, and follows the manual's
-/// procedures.
+/// release 0.3 has deployed with the image of the previous release, upgrades it, and follows the
+/// manual's procedures.
 @Tag("soak")
 final class OperatorIT {
   @RegisterExtension static final NetworkExtension NETWORK = new NetworkExtension();
@@ -32,20 +32,15 @@ final class OperatorIT {
   void takesOverUpgradesScalesAndRepairsWithoutAClientError() throws Exception {
     var network = NETWORK.network();
     var images =
-        Map.of(
-            "0.2", Builds.released(),
-            "0.3", Builds.firstWithTopologies(),
-            "new", Builds.current());
+        Map.of("first", Builds.released(), "second", Builds.released(), "new", Builds.current());
     try (var api = new ApiServer(network.home().resolve("api"));
         var cluster = new RunningResource(api, network, images)) {
-      cluster.startOperator(images.get("0.3"));
-      cluster.deploy("0.2", 3, Builds.STORE_CONFIG);
+      cluster.startOperator(Builds.firstOperator());
+      cluster.deploy("first", 3, Builds.STORE_CONFIG);
       var client = network.addHost("client");
       var app = cluster.credentials("app");
       try (var pd = cluster.pdAdmin()) {
-        // The operator asks this member first. As the leader it restarts last, and with release 0.2
-        // it cannot forward to the next leader, whose address has changed.
-        pd.makeLeader("db-pd-0");
+
         try (var load = StrictLoad.start(client, RunningResource.PD_ADDRESS, app)) {
           takeOverWithAWrongImage(cluster);
           replaceAnEmptiedFoundingMember(cluster, pd);
@@ -77,17 +72,17 @@ final class OperatorIT {
     cluster.await("Ready", "False", "ErrImagePull");
     cluster.await("Available", "True", "");
     cluster.takePodEvents();
-    assertThat(image(cluster.deleteAndAwaitSuccessor("db-store-1"))).isEqualTo("0.2");
+    assertThat(image(cluster.deleteAndAwaitSuccessor("db-store-1"))).isEqualTo("first");
     cluster.await(
         "the store", () -> assertThat(cluster.takePodEvents()).contains("ready db-store-1"));
     assertThat(cluster.images()).hasSize(6).containsOnlyOnce("missing");
 
-    cluster.patch("{'image': '0.3'}");
+    cluster.patch("{'image': 'second'}");
     cluster.await("the correction", () -> assertThat(cluster.images()).doesNotContain("missing"));
-    cluster.await("a member", () -> assertThat(cluster.images()).contains("0.3"));
+    cluster.await("a member", () -> assertThat(cluster.images()).contains("second"));
     cluster.awaitReady();
     assertThat(cluster.takeRollingRestart()).hasSize(6);
-    assertThat(cluster.images()).hasSize(6).containsOnly("0.3");
+    assertThat(cluster.images()).hasSize(6).containsOnly("second");
   }
 
   private static void replaceAnEmptiedFoundingMember(RunningResource cluster, PdAdmin pd) {

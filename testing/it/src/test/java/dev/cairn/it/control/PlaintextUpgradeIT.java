@@ -26,7 +26,7 @@ final class PlaintextUpgradeIT {
   @Test
   void noServerStopsUntilPlaintextIsAllowed() throws IOException {
     site.startHosts(3);
-    site.pack("old", Builds.beforePlaintextCheck());
+    site.pack("old", Builds.released());
     site.pack("new", Builds.current());
     writeTopology("old", "");
     site.cluster("deploy", "--yes", WAIT).assertSuccess();

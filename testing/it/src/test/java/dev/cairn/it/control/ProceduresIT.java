@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// The procedures of docs/operate/cluster.md under load, on a cluster that release 0.3 has
+/// The procedures of docs/operate/cluster.md under load, on a cluster that the previous release has
 /// deployed. Three hosts in three zones have a PD member and a store each, and host 0 has a second
 /// store. The load runs on host 3.
 @Tag("soak")
@@ -86,7 +86,7 @@ final class ProceduresIT {
   }
 
   private void deployWithTheOldRelease() throws IOException {
-    site.writeForOldCommand(true);
+
     writeTopology("old", "");
     site.deployWithTheOldRelease();
   }
@@ -113,7 +113,7 @@ final class ProceduresIT {
 
   private void upgrade(S3Server s3, PdAdmin pd) throws IOException {
     site.pack("new", Builds.current());
-    site.writeForOldCommand(false);
+
     writeTopology(
         "new", "[backup]\nstorage = '" + s3.url("scheduled") + "'\nflush-interval = '5s'");
     site.cluster("upgrade", "--yes").assertSuccess();

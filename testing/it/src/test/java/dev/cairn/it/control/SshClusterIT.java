@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /// `cairn cluster` on hosts with OpenSSH, under load, with a log backup, killed commands and an
-/// upgrade from release 0.2.
+/// upgrade from the previous release.
 @Tag("soak")
 final class SshClusterIT {
   @RegisterExtension static final NetworkExtension NETWORK = new NetworkExtension();

@@ -44,7 +44,7 @@ final class SshSite implements AutoCloseable {
   private final List<ExternalProgram> daemons = new ArrayList<>();
   private final Network network;
   private final Path home;
-  private String sshConfig = ", config = \"none\"";
+  private final String sshConfig = ", config = \"none\"";
 
   SshSite(Network network) {
     this.network = network;
@@ -120,11 +120,6 @@ final class SshSite implements AutoCloseable {
     Command.run(List.of("tar", "-C", home.toString(), "-cf", archive, release), "").assertSuccess();
   }
 
-  /// Whether the topology leaves out `ssh.config`, which release 0.3 does not know.
-  void writeForOldCommand(boolean isOld) {
-    sshConfig = isOld ? "" : ", config = \"none\"";
-  }
-
   /// Writes the topology file, with TLS and the role `app`.
   ///
   /// @param more further tables
@@ -165,10 +160,10 @@ final class SshSite implements AutoCloseable {
     DeployedHttp.assertServes(host(number), host(number).ipv4(), credentials("app"));
   }
 
-  /// Packs release 0.3 as `old`, and deploys the topology with its command.
+  /// Packs the previous release as `old`, and deploys the topology with its command.
   void deployWithTheOldRelease() throws IOException {
-    pack("old", Builds.firstWithTopologies());
-    var line = new ArrayList<>(Builds.firstWithTopologies());
+    pack("old", Builds.released());
+    var line = new ArrayList<>(Builds.released());
     line.addAll(List.of("cluster", "deploy", "--yes", topology().toString()));
     try (var deploy = ExternalProgram.start(line.toArray(String[]::new))) {
       deploy.awaitSuccess(DEPLOY_TIMEOUT);

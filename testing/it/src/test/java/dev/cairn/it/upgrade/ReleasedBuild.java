@@ -16,33 +16,26 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 
 /// The jars of a release. They are built from git history once per machine, and kept in
 /// `cairn/releases/COMMIT` under `$XDG_CACHE_HOME` or `~/.cache`. `-Dcairn.released.COMMIT=DIR`
 /// names a built checkout to use instead.
 public enum ReleasedBuild {
-  RELEASE_0_1("78ff326", FormatLevel.LEVEL_1, "cli"),
-  RELEASE_0_2("850bf2a7", FormatLevel.LEVEL_2, "cli"),
-  RELEASE_0_3("a6ffdb3b", FormatLevel.LEVEL_3, "apps/cli"),
-  RELEASE_0_4("b1a51896", FormatLevel.LEVEL_3, "apps/cli"),
-  RELEASE_0_5("f074bc1ef", FormatLevel.LEVEL_3, "apps/cli");
+  /// Only its operator runs, to create volumes and Pods without records.
+  RELEASE_0_3("a6ffdb3b", FormatLevel.LEVEL_3),
+  /// The oldest release that may run beside this one.
+  PREVIOUS("f074bc1ef", FormatLevel.LEVEL_3);
 
   private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(30);
+  private static final String LIB = "apps/cli/target/cairn/lib";
   private static final Path REPOSITORY = Path.of("../..");
 
   private final String commit;
   private final int level;
-  private final String lib;
 
-  ReleasedBuild(String commit, FormatLevel level, String cliModule) {
+  ReleasedBuild(String commit, FormatLevel level) {
     this.commit = commit;
     this.level = level.number();
-    this.lib = cliModule + "/target/cairn/lib";
-  }
-
-  static ReleasedBuild latest() {
-    return List.of(values()).getLast();
   }
 
   /// The highest format level that the release supports.
@@ -55,7 +48,7 @@ public enum ReleasedBuild {
   public synchronized String classPath() {
     var checkout = System.getProperty(property(), "");
     try {
-      var jars = checkout.isEmpty() ? cachedJars() : Path.of(checkout, lib);
+      var jars = checkout.isEmpty() ? cachedJars() : Path.of(checkout, LIB);
       assertThat(jars)
           .as("the jars of %s; run ./cairn build in its checkout", commit)
           .isDirectory();
@@ -74,7 +67,7 @@ public enum ReleasedBuild {
       if (!Files.isDirectory(jars)) {
         var checkout = cache.resolve(commit + ".build");
         build(checkout);
-        Files.move(checkout.resolve(lib), jars, ATOMIC_MOVE);
+        Files.move(checkout.resolve(LIB), jars, ATOMIC_MOVE);
         Member.deleteTree(checkout);
       }
     }

@@ -9,10 +9,10 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/// The rolling upgrade from release 0.2, with a log backup that both versions write.
+/// The rolling upgrade from the previous release, with a log backup that both versions write.
 @Tag("soak")
 final class RollingUpgradeIT extends RollingUpgradeScenario {
-  private static final ReleasedBuild RELEASE = ReleasedBuild.RELEASE_0_2;
+  private static final ReleasedBuild RELEASE = ReleasedBuild.PREVIOUS;
 
   @RegisterExtension static final ClusterExtension CLUSTER = Upgrader.releasedCluster(RELEASE);
 

@@ -1,7 +1,6 @@
 package dev.cairn.it.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.client.Range;
@@ -13,8 +12,7 @@ import kvproto.pdpb.GetGCSafePointRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 
-/// Upgrades three PDs and three stores from a release below format level 3, one at a time and under
-/// load.
+/// Upgrades three PDs and three stores from a release, one at a time and under load.
 abstract class RollingUpgradeScenario {
   private final ReleasedBuild release;
   private final RealCluster cluster;
@@ -28,7 +26,7 @@ abstract class RollingUpgradeScenario {
 
   @Test
   void noAcknowledgedWriteIsLost(TestReporter reporter) {
-    // GC runs at both levels, since level 2 changes what it writes.
+    // GC runs at both levels.
     mixed.ctl("config set gc-life-time 30s");
     mixed.ctl("config set merge-schedule-limit 0");
     var stores = cluster.stores();
@@ -44,7 +42,7 @@ abstract class RollingUpgradeScenario {
       mixed.ctl("format-level hold " + release.level());
       assertWatchedAcross(() -> mixed.upgrade(stores.get(2), load));
       mixed.assertReleasedLevel();
-      assertThatThrownBy(mixed::increment).hasMessageContaining("need format level 3");
+
       var pd = cluster.pdLeader();
       mixed.downgrade(stores.get(0), load);
       mixed.downgrade(pd, load);
@@ -75,7 +73,7 @@ abstract class RollingUpgradeScenario {
     }
   }
 
-  /// A watch waits while a released store leads its Region, and misses nothing.
+  /// A watch misses nothing.
   private void assertWatchedAcross(Runnable lastUpgrade) {
     mixed.ctl("config set gc-life-time 10m");
     try (var client = cluster.cairnClient().connect();
@@ -117,11 +115,7 @@ abstract class RollingUpgradeScenario {
   private void assertReleasedBinaryRefusesTheDirectories() {
     mixed.assertAllAlive();
     cluster.members().forEach(member -> member.process().kill());
-    // The first release knows no levels, and quotes the file.
-    var level =
-        release.level().equals(FormatLevel.LEVEL_1)
-            ? Upgrader.MARK
-            : "at format level " + FormatLevel.SUPPORTED;
+    var level = "at format level " + FormatLevel.SUPPORTED;
     for (var member : cluster.members()) {
       assertReleasedBinaryFails(member, "data directory " + member.dataDir(), level);
       member.process().useCurrentBuild();

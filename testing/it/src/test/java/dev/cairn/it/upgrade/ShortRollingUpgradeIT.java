@@ -1,12 +1,10 @@
 package dev.cairn.it.upgrade;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.it.cluster.ClusterExtension;
 import dev.cairn.it.cluster.RealCluster;
-import dev.cairn.tools.fence.WriteFenceException;
 import dev.cairn.tools.fence.WriteFences;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
@@ -15,7 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /// The rolling upgrade from the latest release, under a light load. It holds whether or not this
 /// build has a higher format level.
 final class ShortRollingUpgradeIT {
-  private static final ReleasedBuild RELEASE = ReleasedBuild.latest();
+  private static final ReleasedBuild RELEASE = ReleasedBuild.PREVIOUS;
 
   /// So that a released store does not take a busy machine for a slow disk.
   static final String[] STORE_SETTINGS = {"disk.slow-threshold=30s", "disk.hang-threshold=2m"};
@@ -38,7 +36,7 @@ final class ShortRollingUpgradeIT {
       assertThat(mixed.increment()).isEqualTo(1);
       mixed.upgrade(first, load);
       for (var pd : cluster.pds()) {
-        checkFences(mixed, "PD");
+        awaitFences(cluster);
         mixed.upgrade(pd, load);
       }
       assertThat(mixed.increment()).isEqualTo(2);
@@ -48,7 +46,7 @@ final class ShortRollingUpgradeIT {
       cluster.stores().stream().skip(1).forEach(store -> mixed.upgrade(store, load));
       assertThat(mixed.increment()).isEqualTo(3);
       mixed.assertReleasedLevel();
-      checkFences(mixed, first.address());
+      awaitFences(cluster);
 
       mixed.upgrade(first, load);
       mixed.awaitActiveLevel(FormatLevel.SUPPORTED);
@@ -61,18 +59,6 @@ final class ShortRollingUpgradeIT {
       mixed.assertAllAlive();
       reporter.publishEntry("load", load.toString());
     }
-  }
-
-  /// Fences work in a mixed cluster, unless `server` is of a release without them.
-  private static void checkFences(Upgrader mixed, String server) {
-    if (mixed.release() != ReleasedBuild.RELEASE_0_3) {
-      awaitFences(mixed.cluster());
-      return;
-    }
-    assertThatExceptionOfType(WriteFenceException.class)
-        .isThrownBy(() -> awaitFences(mixed.cluster()))
-        .matches(e -> e.kind() == WriteFenceException.Kind.UNSUPPORTED)
-        .withMessageContaining(server);
   }
 
   private static void awaitFences(RealCluster cluster) {

@@ -105,19 +105,18 @@ final class BackupClaimsTest {
           .claimLog(storage, TASK);
     }
 
-    private Optional<ClaimResponse> answer(ClaimRequest request) {
+    private ClaimResponse answer(ClaimRequest request) {
       var response = history.claimStorage(request);
       if (request.getIssue()) {
         var action = afterNextIssue;
         afterNextIssue = () -> {};
         action.run();
       }
-      return Optional.of(response);
+      return response;
     }
 
     MemoryStorage backUp(MemoryStorage full) {
-      HistoryFile.claimFullBackup(
-          full, request -> Optional.of(history.claimFullBackup(request)), true);
+      HistoryFile.claimFullBackup(full, request -> history.claimFullBackup(request), true);
       return full;
     }
 
@@ -291,19 +290,6 @@ final class BackupClaimsTest {
     original.flush(1, bucket);
 
     assertThatThrownBy(() -> copy.flush(1, bucket)).isInstanceOf(OtherHistoryException.class);
-  }
-
-  @Test
-  void aPdWithoutClaimsLetsTheLogGoOn() {
-    var files = log.list("");
-    new StoreClaims(
-            _ -> Optional.empty(),
-            ClaimingStore::getDefaultInstance,
-            new DiskCounter(env.disk(), original.disks.resolve("store-1")))
-        .claimLog(log, TASK);
-
-    assertThat(log.list("")).isEqualTo(files);
-    original.assertLogGoesOn();
   }
 
   @Test

@@ -6,7 +6,6 @@ import { link } from "../route.js";
 import { badge, card, empty, facts, iconLine, muted, notice, storeLink, text } from "../widgets.js";
 
 const TONES = { ok: "ok", pending: "info", overdue: "warning", failing: "critical" };
-const EARLIER_RELEASE = "Unknown: the PD leader runs an earlier release";
 
 const stateBadge = ({ state }) =>
   badge(TONES[state] ?? "neutral", state === "ok" ? "OK" : capitalize(state));
@@ -16,13 +15,9 @@ const gapLine = (gap) => iconLine("warning", span(gap));
 
 const age = (backup) => (backup ? `${duration(backup.ageMillis)} old` : "None");
 
-/**
- * `schedule` is absent while the PD leader runs an earlier release.
- * @type {(schedule: ?object) => HTMLElement}
- */
+/** @type {(schedule: object) => HTMLElement} */
 export function lastBackupCard(schedule) {
   const title = "Last verified backup";
-  if (!schedule) return card(title, EARLIER_RELEASE);
   const exists = schedule.state !== "none";
   const summary = exists ? age(schedule.lastBackup) : "None scheduled";
   return card(title, [
@@ -31,10 +26,9 @@ export function lastBackupCard(schedule) {
   ]);
 }
 
-/** @type {(schedule: ?object) => HTMLElement} */
+/** @type {(schedule: object) => HTMLElement} */
 export function scheduleCard(schedule) {
   const title = "Backup schedule";
-  if (!schedule) return card(title, EARLIER_RELEASE);
   if (schedule.state === "none") {
     const hint = ["Set one with ", h("code", {}, "cairn backup schedule set"), "."];
     return card(title, null, empty("No backup schedule", hint));

@@ -38,13 +38,9 @@ const COLUMNS = [
   },
 ];
 
-/**
- * `tolerance` is absent while the PD leader runs an earlier release.
- * @type {(tolerance: ?object) => HTMLElement}
- */
+/** @type {(tolerance: object) => HTMLElement} */
 export function faultToleranceCard(tolerance) {
   const title = "Fault tolerance";
-  if (!tolerance) return card(title, "Unknown: the PD leader runs an earlier release");
   const items = FAILURES.map(([failure, label]) => ({ failure, label, ...tolerance[failure] }));
   const answers = table({ label: title, id: "fault-tolerance", columns: COLUMNS, items });
   return card(title, "From the current replicas and members", answers);

@@ -5,8 +5,8 @@ import kvproto.pdpb.GetMembersRequest;
 import kvproto.pdpb.GetMembersResponse;
 import org.jspecify.annotations.Nullable;
 
-/// Converts a [Greeting] to and from the request and the response of `GetMembers`. TiKV clients and
-/// the first release send none.
+/// Converts a [Greeting] to and from the request and the response of `GetMembers`. TiKV clients
+/// send none.
 final class GreetingFields {
   private GreetingFields() {}
 

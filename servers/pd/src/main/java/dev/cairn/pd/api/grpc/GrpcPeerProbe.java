@@ -68,14 +68,14 @@ record GrpcPeerProbe(ChannelPool channels) implements PeerProbe {
 
   /// Only a client port responds with a header.
   private static Optional<PeerAnswer> answer(GetMembersResponse response) {
-    if (response.getMembersCount() == 0 || response.hasHeader()) {
+    var greeting = GreetingFields.greeting(response);
+    if (greeting == null || response.getMembersCount() == 0 || response.hasHeader()) {
       return Optional.empty();
     }
     var members = response.getMembersList().stream().map(PdpbCodec::fromProto).toList();
-    var greeting = GreetingFields.greeting(response);
     return Optional.of(
         new PeerAnswer(
-            greeting == null ? Greeting.ofFirstRelease(members.getFirst().id()) : greeting,
+            greeting,
             members.getFirst(),
             members.subList(1, members.size()),
             response.getCairnDuplicateAddress(),

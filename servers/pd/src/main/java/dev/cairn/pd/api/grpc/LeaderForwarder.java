@@ -7,7 +7,6 @@ import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.HttpService;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import dev.cairn.base.error.ReleasedMessages;
 import dev.cairn.net.http.JsonHttpClient;
 import dev.cairn.pd.api.tls.PdTls;
 import dev.cairn.pd.metadata.member.Membership;
@@ -36,8 +35,7 @@ final class LeaderForwarder implements HttpService {
           .header(JsonHttpClient.NOT_FORWARDED_HEADER, "true")
           .content(
               MediaType.PLAIN_TEXT_UTF_8,
-              ReleasedMessages.NO_PD_LEADER
-                  + " this PD member knows no leader with a client URL; retry later")
+              "no leader: this PD member knows no leader with a client URL; retry later")
           .build();
     }
     var url = URI.create(leader.clientUrls().getFirst());

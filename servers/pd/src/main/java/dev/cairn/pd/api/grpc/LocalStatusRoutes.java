@@ -43,11 +43,6 @@ public record LocalStatusRoutes(
   private static final List<HttpMethod> READ_METHODS = List.of(HttpMethod.GET, HttpMethod.HEAD);
   private static final List<String> PING_PATHS = List.of("/pd/ping", "/pd/api/v1/ping");
 
-  /// Routes about one member. A follower of release 0.3 lacks them and forwards them, and the
-  /// leader's answer must not pass for its own.
-  private static final List<String> UNFORWARDED_PATHS =
-      List.of("/pd/api/v1/tls", "/pd/api/v1/tls/revoked", "/pd/api/v1/encryption");
-
   /// Without pages.
   public LocalStatusRoutes(
       List<StatusRoute> fastRoutes, List<StatusRoute> slowRoutes, Dependencies dependencies) {
@@ -79,14 +74,7 @@ public record LocalStatusRoutes(
 
   void addTo(ServerBuilder server) {
     pages.accept(server);
-    for (var path : UNFORWARDED_PATHS) {
-      server.decorator(
-          path,
-          (service, context, request) ->
-              request.headers().contains(LeaderForwarder.FORWARDED_BY_HEADER)
-                  ? HttpResponse.of(HttpStatus.NOT_FOUND)
-                  : service.serve(context, request));
-    }
+
     for (var path : PING_PATHS) {
       server.service(
           path, (_, _) -> HttpResponse.of(HttpStatus.OK, MediaType.PLAIN_TEXT_UTF_8, ""));

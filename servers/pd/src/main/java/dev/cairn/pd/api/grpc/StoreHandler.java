@@ -1,6 +1,6 @@
 package dev.cairn.pd.api.grpc;
 
-import dev.cairn.base.error.ReleasedMessages;
+import dev.cairn.base.format.RollingUpgrade;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.pd.cluster.BootstrapOutcome;
 import dev.cairn.pd.cluster.MetapbCodec;
@@ -124,7 +124,7 @@ final class StoreHandler {
               "invalid store ID "
                   + Long.toUnsignedString(id)
                   + ", not found"
-                  + (purged ? ReleasedMessages.STORE_PURGED : ""))
+                  + (purged ? ": removed (tombstone)" : ""))
           .asRuntimeException(trailers);
     }
     return GetStoreResponse.newBuilder()
@@ -184,11 +184,13 @@ final class StoreHandler {
 
   private ResponseHeader register(Store request) {
     var store = MetapbCodec.fromProto(request);
+    var levels =
+        FormatFields.member(request.getCairnSupportedLevel(), request.getCairnMarkedLevel());
+    if (request.getCairnSupportedLevel() != 0 && RollingUpgrade.isTooOld(levels.supported())) {
+      return tooOld(store.id());
+    }
     var outcome =
-        formats.admitStore(
-            store.id(),
-            FormatFields.member(request.getCairnSupportedLevel(), request.getCairnMarkedLevel()),
-            () -> driver.putStore(store, settings(request)));
+        formats.admitStore(store.id(), levels, () -> driver.putStore(store, settings(request)));
     return switch (outcome) {
       case PutStoreResult.Accepted _ -> dispatcher.okHeader();
       case PutStoreResult.FormatMismatch mismatch ->
@@ -218,14 +220,18 @@ final class StoreHandler {
     }
     var stats = request.getStats();
     long id = stats.getStoreId();
+    var report = FormatFields.member(stats.getCairnSupportedLevel(), stats.getCairnMarkedLevel());
+    if (!isSimulated(stats)
+        && RollingUpgrade.isTooOld(report.supported(), stats.getCairnActivity().getVersion())) {
+      return out.setHeader(tooOld(id)).build();
+    }
     if (request.hasStoreReport()) {
       driver.handleStoreReport(id, RecoveryPlanCodec.fromProto(id, request.getStoreReport()));
     }
     driver.reportSettings(id, settings(stats));
     switch (driver.storeHeartbeat(id, PdpbCodec.fromProto(stats), RequestTotals.of(stats))) {
       case ACCEPTED -> {
-        formats.onStoreReport(
-            id, FormatFields.member(stats.getCairnSupportedLevel(), stats.getCairnMarkedLevel()));
+        formats.onStoreReport(id, report);
         listeners.forEach(listener -> listener.onStoreHeartbeat(stats));
         var store = driver.store(id);
         var levels = formats.levels();
@@ -251,6 +257,18 @@ final class StoreHandler {
               .setState(NodeState.Removed);
     }
     return out.build();
+  }
+
+  /// The stores of `cairn bench pd` announce no level, and have no machine.
+  private static boolean isSimulated(StoreStats stats) {
+    return stats.getCairnSupportedLevel() == 0
+        && stats.getCpuUsagesList().stream().noneMatch(usage -> usage.getKey().equals("machine"));
+  }
+
+  private ResponseHeader tooOld(long store) {
+    return dispatcher.errorHeader(
+        ErrorType.INCOMPATIBLE_VERSION,
+        RollingUpgrade.refusal("store " + Long.toUnsignedString(store)));
   }
 
   ReportMinResolvedTsResponse reportMinResolvedTs(ReportMinResolvedTsRequest request) {

@@ -43,11 +43,6 @@ public final class StoreHealthProber implements AutoCloseable {
     return new GrpcPeerLogReader(channels);
   }
 
-  /// A prober of stores' raw formats that shares these connections.
-  public RawFormatProber rawFormatProber() {
-    return new RawFormatProber(channels);
-  }
-
   /// The connections to the stores. Thread-safe.
   public ChannelPool channels() {
     return channels;

@@ -2,6 +2,7 @@ package dev.cairn.pd.api.http;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import com.linecorp.armeria.client.Endpoint;
 import com.linecorp.armeria.client.UnprocessedRequestException;
 import com.linecorp.armeria.client.endpoint.EndpointGroup;
@@ -17,7 +18,9 @@ import com.linecorp.armeria.common.MediaType;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.format.FormatLevel;
+import dev.cairn.base.format.RollingUpgrade;
 import dev.cairn.net.json.Json;
+import dev.cairn.net.pdapi.ReplicationResponse;
 import dev.cairn.pd.api.tls.PdTls;
 import dev.cairn.pd.metadata.raft.JoinState;
 import dev.cairn.rpc.tls.TlsAlerts;
@@ -39,7 +42,7 @@ public record JoinClient(List<URI> memberUrls, PdTls tls) {
   private static final int ATTEMPTS_PER_WARNING = 12;
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
-  private static final Duration CLUSTER_ID_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration GET_TIMEOUT = Duration.ofSeconds(2);
 
   /// The leader's response.
   ///
@@ -52,6 +55,7 @@ public record JoinClient(List<URI> memberUrls, PdTls tls) {
   public Accepted join(String name, String peerUrl) {
     while (true) {
       try {
+        checkLeaderRelease();
         return tryToJoin(name, peerUrl);
       } catch (CairnException e) {
         if (e.code() != ErrorCode.PD_UNREACHABLE || Thread.currentThread().isInterrupted()) {
@@ -146,22 +150,36 @@ public record JoinClient(List<URI> memberUrls, PdTls tls) {
 
   /// The cluster id of those members, or 0 if none responds promptly.
   public long clusterId() {
+    return get("/members").path("header").path("cluster_id").asLong();
+  }
+
+  /// Throws [CairnException] if those members have a leader that [RollingUpgrade] refuses. PD
+  /// reports no version, but has the setting `leader-zone` from the oldest accepted release on.
+  public void checkLeaderRelease() {
+    var settings = get(ReplicationResponse.ROUTE);
+    if (settings.has("max-replicas") && !settings.has("leader-zone")) {
+      throw new CairnException(ErrorCode.CONFIG_INVALID, RollingUpgrade.refusal("the PD leader"));
+    }
+  }
+
+  /// The first successful response; a missing node if no member gives one promptly.
+  private JsonNode get(String route) {
     for (var pd : memberUrls) {
       try {
         var response =
             tls.client(pd)
-                .responseTimeout(CLUSTER_ID_TIMEOUT)
+                .responseTimeout(GET_TIMEOUT)
                 .build()
-                .get(HttpApi.API + "/members")
+                .get(HttpApi.API + route)
                 .aggregate()
                 .join();
         if (response.status().equals(HttpStatus.OK)) {
-          return parseBody(response).path("header").path("cluster_id").asLong();
+          return parseBody(response);
         }
       } catch (CompletionException _) {
         // A restarting member need not wait for an unreachable one.
       }
     }
-    return 0;
+    return MissingNode.getInstance();
   }
 }

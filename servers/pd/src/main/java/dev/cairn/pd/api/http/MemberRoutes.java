@@ -3,6 +3,7 @@ package dev.cairn.pd.api.http;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.cairn.base.format.RollingUpgrade;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 import dev.cairn.pd.metadata.format.FormatCoordinator;
 import dev.cairn.pd.metadata.format.FormatRefusedException;
@@ -53,6 +54,9 @@ record MemberRoutes(
   private JsonResponse join(JsonNode body) {
     var peerUrls = JoinJson.strings(body.path("peer-urls"));
     var name = body.path("name").asText();
+    if (RollingUpgrade.isTooOld(JoinJson.formatLevel(body))) {
+      return HttpApi.error(HttpStatus.CONFLICT, RollingUpgrade.refusal("PD '" + name + "'"));
+    }
     var joinState =
         formats.admitMember(
             name, JoinJson.formatLevel(body), () -> membershipService.join(name, peerUrls));

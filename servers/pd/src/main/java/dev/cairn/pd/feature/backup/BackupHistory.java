@@ -1,7 +1,6 @@
 package dev.cairn.pd.feature.backup;
 
 import dev.cairn.base.env.RandomSource;
-import dev.cairn.base.error.ReleasedMessages;
 import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.kv.MetaMessages;
@@ -139,7 +138,7 @@ public final class BackupHistory {
     }
     var task = tasks.task().filter(one -> one.getStartTs() == request.getTaskStartTs());
     return task.isEmpty()
-        ? Optional.of(ReleasedMessages.LOG_TASK_STOPPED)
+        ? Optional.of("the log backup task was stopped")
         : task.filter(LogTaskInfo::getEnded)
             .map(_ -> "the log has ended, because " + history.getCause());
   }

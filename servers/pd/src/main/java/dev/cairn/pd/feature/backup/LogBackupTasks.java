@@ -1,7 +1,5 @@
 package dev.cairn.pd.feature.backup;
 
-import static dev.cairn.base.error.ReleasedMessages.CREDENTIALS_MISSING;
-
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
@@ -32,6 +30,9 @@ import org.slf4j.LoggerFactory;
 /// Thread-safe. The synchronized methods may block on PD's Raft log. Every change is safe to
 /// repeat. A refused request throws [IllegalArgumentException] and changes nothing.
 public final class LogBackupTasks {
+  /// The stored error of a task that was recovered from saved metadata, so it must not change.
+  private static final String CREDENTIALS_MISSING =
+      "saved metadata has no storage credentials; give them with `cairn log resume --storage URL`";
 
   private static final Logger log = LoggerFactory.getLogger(LogBackupTasks.class);
 
@@ -207,7 +208,7 @@ public final class LogBackupTasks {
   public synchronized void tick() {
     var found = current;
     if (found != null && found.task().getEnded() && !found.task().getPaused()) {
-      // A leader of release 0.4 has resumed it.
+      // Release 0.4 could store an ended task as resumed.
       end(BackupHistory.current(meta).getCause(), new MetaBatch());
     }
     if (found == null || found.task().getEnded()) {

@@ -11,9 +11,8 @@ import java.util.function.LongFunction;
 
 /// Decides whether a caller is the store that it claims to be, without relying on TLS or roles.
 ///
-/// It calls the store's registered address for the digest of its [StoreToken]. A store that shows
-/// none is of an older release and cannot prove anything, so any caller passes in its name until it
-/// is upgraded. Thread-safe; never blocks.
+/// It calls the store's registered address for the digest of its [StoreToken]. Thread-safe; never
+/// blocks.
 final class StoreVerifier {
   private final LongFunction<Optional<String>> addresses;
   private final DigestReader reader;
@@ -23,7 +22,7 @@ final class StoreVerifier {
 
   /// Asks a store for the digest of its token.
   interface DigestReader {
-    /// Does not block. The future always completes; with an empty digest for an older store.
+    /// Does not block. The future always completes.
     CompletableFuture<ByteString> read(String address);
   }
 
@@ -47,7 +46,7 @@ final class StoreVerifier {
         && known.resultNow().equals(claimed)) {
       return CompletableFuture.completedFuture(Optional.empty());
     }
-    // The store may have been restarted or upgraded since the last read.
+    // The store may have been restarted since the last read.
     return digests
         .compute(store, (_, last) -> last == null || last.isDone() ? reader.read(address) : last)
         .handle((digest, failure) -> {
@@ -56,7 +55,7 @@ final class StoreVerifier {
                 "PD cannot verify %s at its address %s (%s); PD must be able to connect to it"
                     .formatted(name, address, failure.getMessage()));
           }
-          return digest.isEmpty() || digest.equals(claimed)
+          return digest.equals(claimed)
               ? Optional.empty()
               : Optional.of("the caller is not the process that serves " + name);
         });

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
 /// 2. The *active* level follows once every node has marked its directory. So no follower can
 ///    receive a new kind of entry or snapshot into a directory that an older binary would open.
 ///
-/// Reports are not persisted: while an older PD led, nodes may have been downgraded unrecorded. A
-/// node that has not reported in this term therefore blocks both steps.
+/// Reports are not persisted: while another member led, nodes may have been downgraded unrecorded.
+/// A node that has not reported in this term therefore blocks both steps.
 ///
 /// Thread-safe. The synchronized methods block on PD's Raft log, and their lock keeps a node from
 /// being admitted during a raise. The others may be called on an event loop.
@@ -175,7 +175,8 @@ public final class FormatCoordinator {
     }
   }
 
-  /// Level 1 until there is a store, so that a new cluster can be held or given older stores.
+  /// Level 1 until there is a store, so that a new cluster can be held or given stores of the
+  /// previous release.
   private FormatLevel lowest(Function<MemberFormat, FormatLevel> level, FormatLevel ifUnreported) {
     var all = nodes();
     if (all.stream().noneMatch(node -> node.kind() == ClusterNode.Kind.STORE)) {

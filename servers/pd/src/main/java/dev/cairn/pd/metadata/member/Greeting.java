@@ -5,7 +5,7 @@ import java.util.List;
 /// What a PD process says about itself to another.
 ///
 /// @param cluster [Membership#firstClusterId]; 0 until the process has learned it
-/// @param group the Raft group id; 0 from the first release, which tells only `member`
+/// @param group the Raft group id
 /// @param formerGroups the groups that `--force-new-cluster` has replaced with this one
 /// @param member the member id
 /// @param incarnation random for each start, to tell apart two processes with one member id
@@ -24,15 +24,10 @@ public record Greeting(
     addresses = List.copyOf(addresses);
   }
 
-  /// Stands in for the greeting of a member that runs the first release.
-  public static Greeting ofFirstRelease(long member) {
-    return new Greeting(0, 0, List.of(), member, 0, List.of(), true);
-  }
-
   /// Whether both may be in one Raft group. Clusters that were created with the same flags have the
   /// same group and member ids, and differ only in their cluster ids.
   boolean sharesGroupWith(Greeting other) {
-    return mayShareClusterWith(other) && (group == other.group || group == 0 || other.group == 0);
+    return mayShareClusterWith(other) && group == other.group;
   }
 
   /// Whether `other` is a second process with this member id.

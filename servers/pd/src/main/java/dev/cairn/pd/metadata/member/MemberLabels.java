@@ -10,8 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The stored form of a member's labels: one line `key=value` for each.
 ///
-/// They are not part of the [Member] record, because a leader of an earlier release would drop them
-/// when it rewrites that record. Such a release replicates their key without reading it.
+/// They have a key of their own, beside the [Member] record.
 public final class MemberLabels {
   private MemberLabels() {}
 

@@ -219,9 +219,7 @@ public final class PeerLocator {
   /// A process that names no cluster may belong to a new one with the same ids, so it is trusted
   /// only where the metadata expects it.
   private boolean isPeer(Greeting own, Greeting other, boolean isRecorded) {
-    if (other.group() == 0) {
-      return membership.find(other.member()) != null;
-    }
+
     return own.sharesGroupWith(other) && (other.cluster() != 0 || own.cluster() == 0 || isRecorded);
   }
 
@@ -254,11 +252,13 @@ public final class PeerLocator {
     } else if (own.cluster() != 0 && own.cluster() == other.cluster()) {
       warnOnce(
           address,
-          "a second PD cluster runs with this cluster id, and timestamps may repeat; stop one of the two at once");
+          "a second PD cluster runs with this cluster id, and timestamps may repeat; stop one of"
+              + " the two at once");
     } else {
       warnOnce(
           address,
-          "a PD of another cluster answers at this address, which is not used; check --initial-cluster and --data-dir");
+          "a PD of another cluster answers at this address, which is not used; check"
+              + " --initial-cluster and --data-dir");
     }
   }
 

@@ -24,7 +24,6 @@ import dev.cairn.raft.Transition;
 import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.SnapshotMeta;
 import java.nio.ByteBuffer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -41,9 +40,6 @@ final class MetaGroupLogic implements RaftStateMachine<MetaGroupLogic.Command, M
   private static final Logger log = LoggerFactory.getLogger(MetaGroupLogic.class);
   private static final int LEADER_LOOKUP_INTERVAL_TICKS = 10;
   private static final int ACKNOWLEDGED_INTERVAL_TICKS = 100;
-
-  /// Members that promise no lease run an older release, whose timers are fixed and allow this one.
-  private static final Duration UNPROMISED_LEASE = Duration.ofMillis(700);
 
   private final Group group;
   private final GroupInbox<Command, MemberChangeEntry> inbox;
@@ -274,7 +270,7 @@ final class MetaGroupLogic implements RaftStateMachine<MetaGroupLogic.Command, M
     if (group.isLeader() && leaderTerm == null) {
       if (termStartIndex > 0 && index >= termStartIndex) {
         if (members.isSoleVoter()) {
-          renewLease(0, true);
+          renewLease(0);
         }
         // Timestamps need the lease, which earlier rounds could not start.
         group.broadcastHeartbeat();
@@ -291,20 +287,20 @@ final class MetaGroupLogic implements RaftStateMachine<MetaGroupLogic.Command, M
   }
 
   @Override
-  public void onQuorumResponse(long sentAtNanos, boolean promised) {
+  public void onQuorumResponse(long sentAtNanos) {
     ticksWithoutQuorum = 0;
     if (!diskHung && termStartIndex > 0 && group.applied() >= termStartIndex) {
-      renewLease(sentAtNanos, promised);
+      renewLease(sentAtNanos);
     }
   }
 
   /// A sole voter needs no quorum to confirm its leadership, so its lease never expires.
-  private void renewLease(long sinceNanos, boolean promised) {
+  private void renewLease(long sinceNanos) {
     if (group.leaseAllowed()) {
       if (members.isSoleVoter()) {
         lease.renewIndefinitely();
       } else {
-        lease.renew(sinceNanos, promised ? Long.MAX_VALUE : UNPROMISED_LEASE.toNanos());
+        lease.renew(sinceNanos);
       }
     }
   }

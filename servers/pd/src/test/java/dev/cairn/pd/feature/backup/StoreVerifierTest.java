@@ -56,8 +56,8 @@ final class StoreVerifierTest {
   }
 
   @Test
-  void aStoreOfAnOlderReleaseNeedsNoTokenUntilItIsUpgraded() {
-    assertThat(refusal(NO_TOKEN, ByteString.EMPTY)).isEmpty();
+  void aCallerWithoutATokenIsRefused() {
+    assertThat(refusal(NO_TOKEN, ByteString.EMPTY)).isPresent();
     assertThat(refusal(NO_TOKEN, token.digest())).isPresent();
   }
 

@@ -104,13 +104,6 @@ final class PeerLocatorTest {
   }
 
   @Test
-  void aMemberOfTheFirstReleaseIsLocatedByItsId() {
-    network.put("two:1", Greeting.ofFirstRelease(2));
-    locator.tick();
-    assertThat(locator.isLocated(2)).isTrue();
-  }
-
-  @Test
   void anEmptyMemberStopsIfOneThatStartsLaterKnowsThatItHasRun() {
     meta.apply(new MetaBatch().delete(MetaKeys.CLUSTER_ID));
     locator.markEmpty();

@@ -68,7 +68,7 @@ public final class PdLogTaskGateway implements LogTaskGateway {
 
   @Override
   public CompletableFuture<Optional<GetDefinitionsResponse>> definitions(ByteString knownDigest) {
-    return new DefinitionsClient(pd, RETRIES).get(knownDigest);
+    return new DefinitionsClient(pd, RETRIES).get(knownDigest).thenApply(Optional::of);
   }
 
   @Override

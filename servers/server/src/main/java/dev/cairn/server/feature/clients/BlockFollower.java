@@ -55,7 +55,7 @@ final class BlockFollower {
         .thenAcceptAsync(found -> apply(number, found), loop::execute);
   }
 
-  /// PD of release 0.5 lists the enabled keyspaces too.
+  /// PD of the previous release lists the enabled keyspaces too.
   private static CompletableFuture<Map<Integer, String>> keyspaces(PdClient pd) {
     var request = GetAllKeyspacesRequest.newBuilder().setCairnOmitEnabled(true).build();
     return pd.call(

@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// A store's copy of the fences, for a start while PD has lost them or is too old to serve them.
-/// The file exists from the first fence on, and release 0.3 ignores it.
+/// The file exists from the first fence on.
 ///
 /// ```
 /// fences=<cairnpb.FenceSet in Base64>
@@ -40,7 +40,8 @@ record FenceFile(LineFile file) {
           .addKeyValue("file", file.path())
           .addKeyValue("reason", e)
           .log(
-              "cannot save the write fences; the store enforces them, and asks PD at its next start");
+              "cannot save the write fences; the store enforces them, and asks PD at its next"
+                  + " start");
     }
   }
 }

@@ -2,7 +2,6 @@ package dev.cairn.server.feature.fence;
 
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Periodic;
-import dev.cairn.rpc.placement.LogTaskClient;
 import dev.cairn.rpc.placement.PdCall;
 import dev.cairn.rpc.placement.PdClient;
 import java.time.Duration;
@@ -62,17 +61,12 @@ final class FenceFollower {
         .thenAcceptAsync(response -> apply(response.getFences()), loop::execute);
   }
 
-  /// A PD leader of release 0.3 has nothing newer.
   private CompletableFuture<FenceHeartbeatResponse> ask(FenceHeartbeatRequest request) {
     return pd.call(
-            new PdCall<>(
-                FencesGrpc.getFenceHeartbeatMethod(),
-                header -> request.toBuilder().setHeader(header).build(),
-                FenceHeartbeatResponse::getHeader))
-        .exceptionallyCompose(failure ->
-            LogTaskClient.isUnsupported(failure)
-                ? CompletableFuture.completedFuture(FenceHeartbeatResponse.getDefaultInstance())
-                : CompletableFuture.failedFuture(failure));
+        new PdCall<>(
+            FencesGrpc.getFenceHeartbeatMethod(),
+            header -> request.toBuilder().setHeader(header).build(),
+            FenceHeartbeatResponse::getHeader));
   }
 
   private void apply(FenceSet received) {

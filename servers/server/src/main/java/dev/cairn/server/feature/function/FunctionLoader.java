@@ -4,7 +4,6 @@ import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Periodic;
 import dev.cairn.functions.wasm.DeployedFunctions;
 import dev.cairn.rpc.placement.FunctionCatalogClient;
-import dev.cairn.rpc.placement.LogTaskClient;
 import java.time.Duration;
 import java.util.List;
 import kvproto.cairnpb.FunctionDefinition;
@@ -20,7 +19,7 @@ record FunctionLoader(long store, FunctionCatalogClient pd, DeployedFunctions de
   private static final Duration REFILL_INTERVAL = Duration.ofMillis(20);
 
   void start() {
-    Periodic.poll(loop, () -> pd.heartbeat(store, loaded()), this::load);
+    Periodic.poll(loop, () -> pd.heartbeat(store, loaded()), (definitions, _) -> load(definitions));
     loop.execute(this::refill);
   }
 
@@ -28,12 +27,8 @@ record FunctionLoader(long store, FunctionCatalogClient pd, DeployedFunctions de
     return deployed.byName().values().stream().map(DeployedFunctions.Loaded::status).toList();
   }
 
-  private Duration load(
-      @Nullable List<FunctionDefinition> definitions, @Nullable Throwable failure) {
-    boolean hasChanged =
-        definitions != null
-            ? deployed.update(definitions)
-            : failure != null && LogTaskClient.isUnsupported(failure) && deployed.update(List.of());
+  private Duration load(@Nullable List<FunctionDefinition> definitions) {
+    boolean hasChanged = definitions != null && deployed.update(definitions);
     return hasChanged ? Duration.ZERO : POLL_INTERVAL;
   }
 

@@ -2,7 +2,6 @@ package dev.cairn.server.feature.quota;
 
 import dev.cairn.base.env.Periodic;
 import dev.cairn.base.error.Invariant;
-import dev.cairn.rpc.placement.LogTaskClient;
 import dev.cairn.server.admission.MemoryQuota;
 import dev.cairn.server.extension.RequestPaths;
 import dev.cairn.server.extension.RunningStore;
@@ -12,7 +11,6 @@ import dev.cairn.server.grpc.CallerNames;
 import dev.cairn.server.grpc.GrpcServer;
 import dev.cairn.server.handler.RequestLimiter;
 import java.time.Duration;
-import java.util.List;
 import kvproto.cairnpb.QuotaHeartbeatRequest;
 import kvproto.cairnpb.QuotaHeartbeatResponse;
 import org.jspecify.annotations.Nullable;
@@ -67,8 +65,6 @@ public final class QuotaExtension implements StoreExtension {
       @Nullable QuotaHeartbeatResponse response, @Nullable Throwable failure) {
     if (response != null) {
       limiter.update(response.getSharesList());
-    } else if (failure != null && LogTaskClient.isUnsupported(failure)) {
-      limiter.update(List.of());
     }
     return failure == null ? INTERVAL : RETRY_INTERVAL;
   }
