@@ -1,8 +1,9 @@
 package dev.cairn.cli.ctl;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.base.config.DurationText;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.net.pdapi.ClientsResponse;
+import dev.cairn.net.pdapi.PdJson;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
 import java.time.Duration;
@@ -11,7 +12,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BiConsumer;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
 /// `cairn ctl clients`.
@@ -30,46 +30,45 @@ final class ClientsCtl extends CtlSubcommand {
 
   @Override
   public Integer call() {
-    var view = http().get("/dashboard/api/clients");
-    if (!view.path("unreported").isEmpty()) {
+    var response = http().get(ClientsResponse.ROUTE);
+    var view = PdJson.read(ClientsResponse.ROUTE, response, ClientsResponse.class);
+    if (!view.unreported().isEmpty()) {
       note(
           "warning: the clients and locks of these stores are unknown, because they have not"
               + " reported: "
-              + joined(view.path("unreported")));
+              + joined(view.unreported()));
     }
     if (flags().json()) {
-      say(PdHttpClient.pretty(view));
+      say(PdHttpClient.pretty(response));
       return Exit.OK;
     }
     section(
         "Oldest locks",
-        view.path("locks"),
+        view.locks(),
         List.of(
             "TRANSACTION", "CLIENT", "AGE", "KEY", "BLOCKING FOR", "WAITERS", "WAITING CLIENTS"),
         ClientsCtl::addLock);
     section(
         "Contended keys",
-        view.path("contended"),
+        view.contended(),
         List.of("KEY", "REQUESTS", "LAST", "CLIENTS"),
         ClientsCtl::addContended);
     section(
         "Latest deadlocks",
-        view.path("deadlocks"),
+        view.deadlocks(),
         List.of("TIME", "KEY", "FAILED TRANSACTION", "CLIENT", "LOCK HOLDER", "HOLDER'S CLIENT"),
         ClientsCtl::addDeadlock);
     section(
         "Load by client",
-        view.path("load"),
+        view.load(),
         List.of("CLIENT", "REQUESTS/S", "KIB/S", "SCANNED KEYS/S", "REJECTIONS/S"),
         ClientsCtl::addLoad);
-    say(
-        "Blocked clients: "
-            + (view.path("blocked").isEmpty() ? "none" : joined(view.path("blocked"))));
+    say("Blocked clients: " + (view.blocked().isEmpty() ? "none" : joined(view.blocked())));
     return Exit.OK;
   }
 
-  private void section(
-      String title, JsonNode rows, List<String> headers, BiConsumer<TextTable, JsonNode> addRow) {
+  private <T> void section(
+      String title, List<T> rows, List<String> headers, BiConsumer<TextTable, T> addRow) {
     say(title + (rows.isEmpty() ? ": none" : ":"));
     if (!rows.isEmpty()) {
       var table = new TextTable(headers.toArray(String[]::new));
@@ -79,58 +78,59 @@ final class ClientsCtl extends CtlSubcommand {
     say("");
   }
 
-  private static void addLock(TextTable table, JsonNode lock) {
-    long blockingMillis = lock.path("blockingMillis").asLong();
+  private static void addLock(TextTable table, ClientsResponse.Lock lock) {
+    long blockingMillis = lock.blockingMillis();
     table.row(
-        lock.path("transaction").asText(),
-        client(lock.path("client")),
-        duration(lock.path("ageMillis").asLong()),
-        key(lock),
+        lock.transaction(),
+        client(lock.client()),
+        duration(lock.ageMillis()),
+        key(lock.keyspace(), lock.key()),
         blockingMillis == 0 ? "-" : duration(blockingMillis),
-        lock.path("waiters").asInt(),
-        joined(lock.path("waitingClients")));
+        lock.waiters(),
+        joined(lock.waitingClients()));
   }
 
-  private static void addContended(TextTable table, JsonNode contended) {
+  private static void addContended(TextTable table, ClientsResponse.Contended contended) {
     table.row(
-        key(contended),
-        contended.path("count").asLong(),
-        time(contended),
-        joined(contended.path("clients")));
+        key(contended.keyspace(), contended.key()),
+        contended.count(),
+        time(contended.time()),
+        joined(contended.clients()));
   }
 
-  private static void addDeadlock(TextTable table, JsonNode deadlock) {
+  private static void addDeadlock(TextTable table, ClientsResponse.Deadlock deadlock) {
     table.row(
-        time(deadlock),
-        key(deadlock),
-        deadlock.path("transaction").asText(),
-        client(deadlock.path("client")),
-        deadlock.path("holder").asText(),
-        client(deadlock.path("holderClient")));
+        time(deadlock.time()),
+        key(deadlock.keyspace(), deadlock.key()),
+        deadlock.transaction(),
+        client(deadlock.client()),
+        deadlock.holder(),
+        client(deadlock.holderClient()));
   }
 
-  private static void addLoad(TextTable table, JsonNode load) {
-    var client = load.path("client").asText();
+  private static void addLoad(TextTable table, ClientsResponse.Load load) {
+    var client = load.client();
     table.row(
         client.isEmpty() ? "(all others)" : client,
-        rate(load.path("requests").asDouble()),
-        rate(load.path("bytes").asDouble() / KIB),
-        rate(load.path("scannedKeys").asDouble()),
-        rate(load.path("rejections").asDouble()));
+        rate(load.requests()),
+        rate(load.bytes() / KIB),
+        rate(load.scannedKeys()),
+        rate(load.rejections()));
   }
 
-  private static String client(JsonNode name) {
-    return name.asText().isEmpty() ? "(unknown)" : name.asText();
+  private static String client(String name) {
+    return name.isEmpty() ? "(unknown)" : name;
   }
 
   /// In API V2, such as `[shop] order/1`.
-  private static String key(JsonNode row) {
-    var key = row.at("/key/text").asText() + (row.at("/key/truncated").asBoolean() ? "..." : "");
-    return row.hasNonNull("keyspace") ? "[" + row.path("keyspace").asText() + "] " + key : key;
+  private static String key(String keyspace, ClientsResponse.Key key) {
+    return (keyspace.isEmpty() ? "" : "[" + keyspace + "] ")
+        + key.text()
+        + (key.truncated() ? "..." : "");
   }
 
-  private static Instant time(JsonNode row) {
-    return Instant.ofEpochMilli(row.path("time").asLong()).truncatedTo(ChronoUnit.SECONDS);
+  private static Instant time(long millis) {
+    return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS);
   }
 
   private static String duration(long millis) {
@@ -141,7 +141,7 @@ final class ClientsCtl extends CtlSubcommand {
     return String.format(Locale.ROOT, perSecond > 0 && perSecond < 10 ? "%.1f" : "%.0f", perSecond);
   }
 
-  private static String joined(JsonNode texts) {
-    return texts.valueStream().map(JsonNode::asText).collect(Collectors.joining(", "));
+  private static String joined(List<String> texts) {
+    return String.join(", ", texts);
   }
 }

@@ -40,6 +40,11 @@ abstract class CtlSubcommand extends CliCommand {
     return Exit.OK;
   }
 
+  /// Prints the table that `format` makes of PD's response, or the whole response with `--json`.
+  final <T> int showTable(String path, Class<T> type, Function<T, TextTable> format) {
+    return show(path, type, format.andThen(TextTable::lines));
+  }
+
   /// Prints the lines that `format` makes of PD's response, or the whole response with `--json`.
   final <T> int show(String path, Class<T> type, Function<T, List<String>> format) {
     if (flags.json()) {

@@ -6,7 +6,9 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.net.pdapi.EncryptionResponse;
 import dev.cairn.net.pdapi.MembersResponse;
+import dev.cairn.net.pdapi.PdJson;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
 import java.net.URI;
@@ -23,8 +25,6 @@ import picocli.CommandLine.Command;
       ""
     })
 final class EncryptionCtl extends CtlSubcommand {
-  private static final String PATH = "/encryption";
-
   private final ArrayNode reports = JsonNodeFactory.instance.arrayNode();
   private final TextTable table =
       new TextTable("SERVER", "MASTER-KEY", "DATA-KEY", "METHOD", "CREATED", "FILES", "BYTES");
@@ -35,7 +35,7 @@ final class EncryptionCtl extends CtlSubcommand {
       add("PD " + member.name(), () -> statusOf(member));
     }
     for (var store : flags().stores(null)) {
-      add(store.describe(), () -> PdHttpClient.parse(store.get(PATH)));
+      add(store.describe(), () -> PdHttpClient.parse(store.get(EncryptionResponse.ROUTE)));
     }
     show(reports, table);
     long unknown = reports.valueStream().filter(report -> report.has("error")).count();
@@ -52,9 +52,7 @@ final class EncryptionCtl extends CtlSubcommand {
     if (address == null) {
       throw new CairnException(ErrorCode.REQUEST_FAILED, "it has never started");
     }
-    var status = flags().http(address).get(PATH);
-
-    return status;
+    return flags().http(address).get(EncryptionResponse.ROUTE);
   }
 
   private void add(String server, Supplier<JsonNode> request) {
@@ -62,7 +60,7 @@ final class EncryptionCtl extends CtlSubcommand {
     try {
       var status = request.get();
       status.forEachEntry(report::set);
-      addRows(server, status);
+      addRows(server, PdJson.read(EncryptionResponse.ROUTE, status, EncryptionResponse.class));
     } catch (CairnException e) {
       note("the encryption of " + server + " is unknown: " + e.getMessage());
       report.put("error", e.getMessage());
@@ -70,12 +68,12 @@ final class EncryptionCtl extends CtlSubcommand {
     }
   }
 
-  private void addRows(String server, JsonNode status) {
-    if (status.path("method").asText().equals("converting")) {
+  private void addRows(String server, EncryptionResponse status) {
+    if (status.method().equals("converting")) {
       note(server + " is still converting its files");
     }
-    var arn = status.path("kms_key_arn").asText();
-    var masterKey = arn.isEmpty() ? status.path("master_key").asText() : "kms:" + arn;
+    var arn = status.kmsKeyArn();
+    var masterKey = arn.isEmpty() ? status.masterKey() : "kms:" + arn;
     if (masterKey.contains("alias/")) {
       note(
           "warning: "
@@ -83,19 +81,18 @@ final class EncryptionCtl extends CtlSubcommand {
               + " does not report which key of its alias it uses; upgrade it before you disable a"
               + " key in KMS");
     }
-    for (var key : status.path("keys")) {
+    for (var key : status.keys()) {
       table.row(
           server,
           masterKey,
-          key.path("id").asText() + (key.path("current").asBoolean() ? " (current)" : ""),
-          key.path("method").asText(),
-          key.path("created").asText(),
-          key.path("files").asText(),
-          key.path("bytes").asText());
+          key.id() + (key.current() ? " (current)" : ""),
+          key.method(),
+          key.created(),
+          key.files(),
+          key.bytes());
     }
-    var unencrypted = status.path("unencrypted_bytes");
-    if (unencrypted.asLong() > 0 || status.path("keys").isEmpty()) {
-      table.row(server, "-", "-", "plaintext", "-", "-", unencrypted.asText());
+    if (status.unencryptedBytes() > 0 || status.keys().isEmpty()) {
+      table.row(server, "-", "-", "plaintext", "-", "-", status.unencryptedBytes());
     }
   }
 }

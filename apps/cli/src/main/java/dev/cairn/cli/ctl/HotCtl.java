@@ -1,10 +1,9 @@
 package dev.cairn.cli.ctl;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.cairn.net.pdapi.HotRegionsResponse;
 import dev.cairn.tools.io.TextTable;
-import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -37,63 +36,49 @@ final class HotCtl extends CtlSubcommand {
 
   @Override
   public Integer call() {
-    var pd = http();
     return switch (view) {
-      case "write", "read" -> {
-        var response = pd.get("/hotspot/regions/" + view);
-        yield show(response, regions(response));
-      }
-      case "store" -> {
-        var response = pd.get("/hotspot/stores");
-        yield show(response, stores(response));
-      }
+      case "write", "read" ->
+          showTable("/hotspot/regions/" + view, HotRegionsResponse.class, this::regions);
+      case "store" -> showTable("/hotspot/stores", HotRegionsResponse.Rates.class, this::stores);
       default -> throw usageError("'" + view + "' is not one of write, read, store");
     };
   }
 
   /// One row per Region, from its leader's statistics.
-  private TextTable regions(JsonNode response) {
+  private TextTable regions(HotRegionsResponse response) {
     var table =
         new TextTable("REGION", "LEADER", "PEERS", "BYTES/S", "KEYS/S", "PERIODS", "STORE-NAMES");
-    response
-        .path("as_leader")
-        .valueStream()
-        .flatMap(store -> store.path("statistics").valueStream())
-        .sorted((a, b) -> Double.compare(bytes(b), bytes(a)))
-        .forEach(region -> {
-          var stores = region.path("stores").valueStream().map(JsonNode::asLong).toList();
-          table.row(
-              region.path("region_id").asText(),
-              "store " + region.path("store_id").asText(),
-              "stores " + stores.stream().map(String::valueOf).collect(Collectors.joining(", ")),
-              Math.round(bytes(region)),
-              Math.round(region.path("flow_keys").asDouble()),
-              region.path("hot_degree").asText(),
-              storeNames().pairs(stores));
-        });
+    response.asLeader().values().stream()
+        .flatMap(store -> store.statistics().stream())
+        .sorted(Comparator.comparingDouble(HotRegionsResponse.Peer::flowBytes).reversed())
+        .forEach(region ->
+            table.row(
+                region.regionId(),
+                "store " + region.storeId(),
+                "stores "
+                    + region.stores().stream()
+                        .map(String::valueOf)
+                        .collect(Collectors.joining(", ")),
+                Math.round(region.flowBytes()),
+                Math.round(region.flowKeys()),
+                region.hotDegree(),
+                storeNames().pairs(region.stores())));
     return table.dropLastColumnIfEmpty();
   }
 
-  private static double bytes(JsonNode region) {
-    return region.path("flow_bytes").asDouble();
-  }
-
-  private TextTable stores(JsonNode response) {
+  private TextTable stores(HotRegionsResponse.Rates response) {
     var table =
         new TextTable(
             "STORE", "WRITTEN BYTES/S", "WRITTEN KEYS/S", "READ BYTES/S", "READ KEYS/S", "NAME");
-    response
-        .path("bytes-write-rate")
-        .properties()
-        .forEach(entry -> {
-          var cells = new ArrayList<Object>();
-          cells.add(entry.getKey());
-          Stream.of("bytes-write-rate", "keys-write-rate", "bytes-read-rate", "keys-read-rate")
-              .forEach(rate ->
-                  cells.add(Math.round(response.path(rate).path(entry.getKey()).asDouble())));
-          cells.add(storeNames().name(Long.parseLong(entry.getKey())));
-          table.row(cells.toArray());
-        });
+    for (long store : response.bytesWriteRate().keySet()) {
+      table.row(
+          store,
+          Math.round(response.bytesWriteRate().getOrDefault(store, 0.0)),
+          Math.round(response.keysWriteRate().getOrDefault(store, 0.0)),
+          Math.round(response.bytesReadRate().getOrDefault(store, 0.0)),
+          Math.round(response.keysReadRate().getOrDefault(store, 0.0)),
+          storeNames().name(store));
+    }
     return table.dropLastColumnIfEmpty();
   }
 }

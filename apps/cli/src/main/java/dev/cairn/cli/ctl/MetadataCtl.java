@@ -8,6 +8,7 @@ import dev.cairn.cli.terminal.CommandGroup;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.cli.transfer.ExportFile;
 import dev.cairn.net.http.JsonHttpClient;
+import dev.cairn.net.pdapi.EncryptionResponse;
 import dev.cairn.net.recovery.RecoveryApi;
 import dev.cairn.net.recovery.RecoveryClient;
 import dev.cairn.pd.metadata.recovery.MetadataFile;
@@ -59,7 +60,8 @@ final class MetadataCtl extends CommandGroup {
       if (!key.isGiven() && !allowsPlaintext && isEncrypted()) {
         throw new CairnException(
             ErrorCode.REQUEST_FAILED,
-            "PD's data is encrypted, but the file would not be; add --key-file, or --allow-plaintext");
+            "PD's data is encrypted, but the file would not be; add --key-file, or"
+                + " --allow-plaintext");
       }
       RecoveryApi.SavedMetadata reply;
       try (var pd = new RecoveryClient(cluster.pd(), cluster.tls(), cluster.timeout())) {
@@ -76,8 +78,10 @@ final class MetadataCtl extends CommandGroup {
 
     private boolean isEncrypted() {
       try (var http = new JsonHttpClient(cluster.timeout(), cluster.tls())) {
-        var summary = new PdHttpClient(cluster.pd(), http).get("/encryption?summary");
-        return !summary.path("master_key").asText().isEmpty();
+        var summary =
+            new PdHttpClient(cluster.pd(), http)
+                .get(EncryptionResponse.SUMMARY_ROUTE, EncryptionResponse.class);
+        return !summary.masterKey().isEmpty();
       }
     }
   }

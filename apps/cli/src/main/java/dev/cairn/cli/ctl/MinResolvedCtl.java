@@ -1,5 +1,6 @@
 package dev.cairn.cli.ctl;
 
+import dev.cairn.net.pdapi.ClusterResponse;
 import dev.cairn.tools.io.TextTable;
 import picocli.CommandLine.Command;
 
@@ -10,14 +11,13 @@ import picocli.CommandLine.Command;
 final class MinResolvedCtl extends CtlSubcommand {
   @Override
   public Integer call() {
-    var response = http().get("/min-resolved-ts");
-    boolean reported = response.path("min_resolved_ts").asLong() != 0;
-    var table =
-        new TextTable("MIN RESOLVED TS")
-            .row(
-                reported
-                    ? response.path("min_resolved_ts").asText()
-                    : "not yet reported by all stores");
-    return show(response, table);
+    return showTable(
+        "/min-resolved-ts",
+        ClusterResponse.MinResolvedTs.class,
+        response -> {
+          long min = response.minResolvedTs();
+          return new TextTable("MIN RESOLVED TS")
+              .row(min == 0 ? "not yet reported by all stores" : min);
+        });
   }
 }

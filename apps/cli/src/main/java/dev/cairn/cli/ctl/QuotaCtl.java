@@ -3,8 +3,10 @@ package dev.cairn.cli.ctl;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.cairn.net.pdapi.QuotaResponse;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -18,7 +20,9 @@ import picocli.CommandLine.Parameters;
     description = {
       "Shows the rate limits that the stores enforce, and their use.",
       "",
-      "A quota applies to a client certificate, a keyspace or a function, across all stores. One request unit (RU) pays for 8 reads, 64 KiB read, 3 ms of a query or a function, one write or 1 KiB written.",
+      "A quota applies to a client certificate, a keyspace or a function, across all stores. One"
+          + " request unit (RU) pays for 8 reads, 64 KiB read, 3 ms of a query or a function, one"
+          + " write or 1 KiB written.",
       ""
     },
     footer = {
@@ -34,18 +38,21 @@ import picocli.CommandLine.Parameters;
 final class QuotaCtl extends CtlSubcommand {
   @Override
   public Integer call() {
-    var response = http().get("/quotas");
+    return showTable("/quotas", QuotaResponse[].class, QuotaCtl::table);
+  }
+
+  private static TextTable table(QuotaResponse[] response) {
     var table = new TextTable("NAME", "KEYSPACE", "FUNCTION", "RU/S", "USED RU/S", "THROTTLED");
     for (var quota : response) {
       table.row(
-          quota.path("name").asText("-"),
-          quota.path("keyspace").asText("-"),
-          quota.path("function").asText("-"),
-          quota.path("ru_per_sec").asLong(),
-          Math.round(quota.path("used_ru_per_sec").asDouble()),
-          quota.path("throttled").asBoolean() ? "yes" : "no");
+          Objects.toString(quota.name(), "-"),
+          Objects.toString(quota.keyspace(), "-"),
+          quota.function().isEmpty() ? "-" : quota.function(),
+          quota.ruPerSec(),
+          Math.round(quota.usedRuPerSec()),
+          quota.throttled() ? "yes" : "no");
     }
-    return show(response, table);
+    return table;
   }
 
   /// Whose quota a command changes.

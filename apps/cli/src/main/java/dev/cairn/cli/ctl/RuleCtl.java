@@ -8,11 +8,12 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.net.json.Json;
+import dev.cairn.net.pdapi.PdJson;
+import dev.cairn.net.pdapi.RuleResponse;
 import dev.cairn.tools.io.TextTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -72,38 +73,35 @@ final class RuleCtl implements Runnable {
 
     @Override
     public Integer call() {
-      var response =
-          http().get(region == null ? "/config/rules" : "/config/rules/region/" + region);
+      var path = region == null ? "/config/rules" : "/config/rules/region/" + region;
+      var response = http().get(path);
       var table = new TextTable("GROUP", "RULE", "FROM", "TO", "ROLE", "COUNT", "WHERE");
-      for (var rule : response) {
+      // An empty list may arrive as null.
+      for (var json : response) {
+        var rule = PdJson.read(path, json, RuleResponse.class);
         table.row(
-            rule.path("group_id").asText(),
-            rule.path("id").asText(),
-            key(rule.path("start_key")),
-            key(rule.path("end_key")),
-            rule.path("role").asText(),
-            rule.path("count").asText(),
+            rule.groupId(),
+            rule.id(),
+            key(rule.startKey()),
+            key(rule.endKey()),
+            rule.role(),
+            rule.count(),
             formatConstraints(rule));
       }
       return show(response, table);
     }
 
-    private static String key(JsonNode hex) {
-      var text = Printable.of(HexFormat.of().parseHex(hex.asText()));
+    private static String key(String hex) {
+      var text = Printable.of(HexFormat.of().parseHex(hex));
       return text.isEmpty() ? "(none)" : text;
     }
 
-    private static String formatConstraints(JsonNode rule) {
-      var out = new ArrayList<String>();
-      for (var entry : rule.path("label_constraints")) {
-        var values = new ArrayList<String>();
-        entry.path("values").forEach(value -> values.add(value.asText()));
-        out.add(
-            "%s %s %s"
-                .formatted(
-                    entry.path("key").asText(), entry.path("op").asText(), String.join(",", values))
-                .strip());
-      }
+    private static String formatConstraints(RuleResponse rule) {
+      var out =
+          rule.labelConstraints().stream()
+              .map(one ->
+                  (one.key() + " " + one.op() + " " + String.join(",", one.values())).strip())
+              .toList();
       return out.isEmpty() ? "anywhere" : String.join("; ", out);
     }
   }

@@ -5,12 +5,12 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.cli.raw.KeyText;
 import dev.cairn.cli.terminal.CommandGroup;
+import dev.cairn.net.pdapi.PdJson;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
 import java.net.URLEncoder;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -86,11 +86,9 @@ final class SchedulerCtl extends CommandGroup {
     public Integer call() {
       var http = http();
       var response = http.get(PATH);
-      var paused = new HashSet<String>();
-      http.get(PATH + "?status=paused").forEach(name -> paused.add(name.asText()));
+      var paused = List.of(http.get(PATH + "?status=paused", String[].class));
       var table = new TextTable("SCHEDULER", "STATE", "SETTINGS");
-      for (var entry : response) {
-        var name = entry.asText();
+      for (var name : PdJson.read(PATH, response, String[].class)) {
         var settings =
             flags().json()
                 ? ""

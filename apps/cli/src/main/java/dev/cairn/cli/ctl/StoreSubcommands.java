@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.Exit;
+import dev.cairn.net.pdapi.PdJson;
+import dev.cairn.net.pdapi.StoreResponse;
 import dev.cairn.tools.io.PdHttpClient;
 import dev.cairn.tools.io.TextTable;
 import java.util.LinkedHashMap;
@@ -227,7 +229,8 @@ final class StoreSubcommands {
         arity = "0..1",
         paramLabel = "STORE|all|KEY=VALUE",
         description =
-            "One store by ID or name, all current and future stores, or the stores that have this label now.")
+            "One store by ID or name, all current and future stores, or the stores that have this"
+                + " label now.")
     private @Nullable String selector;
 
     @Parameters(
@@ -293,12 +296,14 @@ final class StoreSubcommands {
       var table = new TextTable("STORE", "ADD-PEER/MIN", "REMOVE-PEER/MIN", "NAME");
       limits
           .properties()
-          .forEach(entry ->
-              table.row(
-                  entry.getKey(),
-                  entry.getValue().path("add-peer").asText(),
-                  entry.getValue().path("remove-peer").asText(),
-                  storeNames().name(Long.parseLong(entry.getKey()))));
+          .forEach(entry -> {
+            var limit = PdJson.read("/stores/limit", entry.getValue(), StoreResponse.Limit.class);
+            table.row(
+                entry.getKey(),
+                limit.addPeer(),
+                limit.removePeer(),
+                storeNames().name(Long.parseLong(entry.getKey())));
+          });
       return table.dropLastColumnIfEmpty();
     }
   }

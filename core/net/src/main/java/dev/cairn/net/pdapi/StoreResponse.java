@@ -1,5 +1,6 @@
 package dev.cairn.net.pdapi;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.cairn.net.pdapi.PdJson.MayBeAbsent;
 import dev.cairn.net.pdapi.PdJson.OmitEmpty;
 import java.util.List;
@@ -8,6 +9,10 @@ import java.util.List;
 public record StoreResponse(Meta store, Status status) {
   /// `GET /stores`, and the other lists of stores.
   public record Listing(int count, List<StoreResponse> stores) {}
+
+  /// A value of `GET /stores/limit`, whose keys are store ids. In peers per minute.
+  public record Limit(
+      @JsonProperty("add-peer") Number addPeer, @JsonProperty("remove-peer") Number removePeer) {}
 
   public record Label(String key, String value) {}
 

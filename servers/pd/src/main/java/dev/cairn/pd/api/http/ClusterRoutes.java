@@ -1,6 +1,5 @@
 package dev.cairn.pd.api.http;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.net.pdapi.ClusterResponse;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
@@ -11,10 +10,6 @@ import org.jspecify.annotations.Nullable;
 
 /// Routes for the cluster's id, bootstrap status and min resolved ts. Thread-safe.
 final class ClusterRoutes {
-  private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
-
-  private static final String BY_STORE = "stores_min_resolved_ts";
-
   private final PlacementDriver driver;
   private final ApiJson apiJson;
 
@@ -64,18 +59,7 @@ final class ClusterRoutes {
     long min =
         (resolved.isEmpty() ? named : resolved).values().stream().min(Long::compare).orElse(0L);
     named.forEach(resolved::putIfAbsent);
-    var out =
-        NODES
-            .objectNode()
-            .put("is_real_time", true)
-            .put("min_resolved_ts", min)
-            .put("persist_interval", "1s");
-    if (hasScope) {
-      var listed = out.putObject(BY_STORE);
-      resolved.forEach((store, timestamp) -> listed.put(Long.toString(store), timestamp));
-    } else {
-      out.putNull(BY_STORE);
-    }
-    return HttpApi.ok(out);
+    return HttpApi.ok(
+        new ClusterResponse.MinResolvedTs(true, min, "1s", hasScope ? resolved : null));
   }
 }

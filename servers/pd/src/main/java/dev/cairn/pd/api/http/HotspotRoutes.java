@@ -1,22 +1,24 @@
 package dev.cairn.pd.api.http;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.google.common.collect.Maps;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.engine.replicated.Peer;
+import dev.cairn.net.pdapi.HotRegionsResponse;
+import dev.cairn.net.pdapi.HotRegionsResponse.Store;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.schedule.hot.FlowRates;
 import dev.cairn.pd.schedule.hot.HotRegion;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /// Routes for hot Regions and hot stores. A write counts for every peer; a read counts only for the
 /// leader, which reports it. Rates are per second. Thread-safe.
 final class HotspotRoutes {
-  private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
-
   private final PlacementDriver driver;
 
   HotspotRoutes(PlacementDriver driver) {
@@ -75,24 +77,22 @@ final class HotspotRoutes {
       }
     }
     var hot = hotRegions(kind);
-    var out = NODES.objectNode();
-    var asPeer = out.putObject("as_peer");
-    var asLeader = out.putObject("as_leader");
+    var asPeer = new LinkedHashMap<Long, Store>();
+    var asLeader = new LinkedHashMap<Long, Store>();
     for (long store : stores) {
-      var id = Long.toString(store);
-      if (requested.isEmpty() || requested.contains(id)) {
-        asPeer.set(id, storeStats(store, hot, kind, false));
-        asLeader.set(id, storeStats(store, hot, kind, true));
+      if (requested.isEmpty() || requested.contains(Long.toString(store))) {
+        asPeer.put(store, storeStats(store, hot, kind, false));
+        asLeader.put(store, storeStats(store, hot, kind, true));
       }
     }
-    return HttpApi.ok(out);
+    return HttpApi.ok(new HotRegionsResponse(asPeer, asLeader));
   }
 
-  private static ObjectNode storeStats(
+  private static Store storeStats(
       long store, List<HotRegion> all, FlowKind kind, boolean leadersOnly) {
     double bytes = 0;
     double keys = 0;
-    var list = NODES.arrayNode();
+    var list = new ArrayList<HotRegionsResponse.Peer>();
     for (var hot : all) {
       var peer = hot.region().region().peerOn(store);
       if (peer != null
@@ -104,51 +104,38 @@ final class HotspotRoutes {
       }
     }
     // Stores do not report their total flow, so the store totals cover only hot Regions.
-    var out =
-        NODES
-            .objectNode()
-            .put("store_bytes", bytes)
-            .put("store_keys", keys)
-            .put("store_query", 0)
-            .put("total_flow_bytes", bytes)
-            .put("total_flow_keys", keys)
-            .put("total_flow_query", 0)
-            .put("regions_count", list.size());
-    out.set("statistics", list);
-    return out;
+    return new Store(bytes, keys, 0, bytes, keys, 0, list.size(), list);
   }
 
-  private static ObjectNode peerStats(HotRegion hot, Peer peer, FlowKind kind) {
+  private static HotRegionsResponse.Peer peerStats(HotRegion hot, Peer peer, FlowKind kind) {
     var info = hot.region();
-    var out = NODES.objectNode().put("store_id", peer.store());
-    var stores = out.putArray("stores");
-    info.region().peers().forEach(item -> stores.add(item.store()));
-    return out.put("is_leader", info.isLeader(peer))
-        .put("is_learner", peer.isLearner())
-        .put("region_id", info.id())
-        .put("hot_degree", hot.periods())
-        .put("flow_bytes", kind.bytes(hot.rates()))
-        .put("flow_keys", kind.keys(hot.rates()))
-        .put("flow_query", 0)
-        .put("anti_count", 0)
-        .put("last_update_time", ApiJson.formatTime(hot.updatedMillis()));
+    return new HotRegionsResponse.Peer(
+        peer.store(),
+        info.region().peers().stream().map(Peer::store).toList(),
+        info.isLeader(peer),
+        peer.isLearner(),
+        info.id(),
+        hot.periods(),
+        kind.bytes(hot.rates()),
+        kind.keys(hot.rates()),
+        0,
+        0,
+        ApiJson.formatTime(hot.updatedMillis()));
   }
 
   private JsonResponse stores() {
-    var out = NODES.objectNode();
-    putStores(out, "write", FlowKind.WRITE);
-    putStores(out, "read", FlowKind.READ);
-    return HttpApi.ok(out);
+    var writes = storeSums(FlowKind.WRITE);
+    var reads = storeSums(FlowKind.READ);
+    return HttpApi.ok(
+        new HotRegionsResponse.Rates(
+            Maps.transformValues(writes, Store::storeBytes),
+            Maps.transformValues(writes, Store::storeKeys),
+            Maps.transformValues(reads, Store::storeBytes),
+            Maps.transformValues(reads, Store::storeKeys)));
   }
 
-  private void putStores(ObjectNode out, String name, FlowKind kind) {
+  private Map<Long, Store> storeSums(FlowKind kind) {
     var hot = hotRegions(kind);
-    var bytes = out.putObject("bytes-" + name + "-rate");
-    var keys = out.putObject("keys-" + name + "-rate");
-    for (long store : nonTombstoneStoreIds()) {
-      var sums = storeStats(store, hot, kind, false);
-      bytes.set(Long.toString(store), sums.get("store_bytes"));
-      keys.set(Long.toString(store), sums.get("store_keys"));
-    }
+    return Maps.toMap(nonTombstoneStoreIds(), store -> storeStats(store, hot, kind, false));
   }
 }

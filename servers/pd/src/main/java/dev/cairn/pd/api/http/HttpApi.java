@@ -262,7 +262,7 @@ public final class HttpApi {
     return ok(new POJONode(body));
   }
 
-  static JsonResponse ok(List<? extends Record> body) {
+  public static JsonResponse ok(List<? extends Record> body) {
     return ok(new POJONode(body));
   }
 

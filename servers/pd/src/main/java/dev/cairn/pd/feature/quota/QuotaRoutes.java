@@ -1,9 +1,9 @@
 package dev.cairn.pd.feature.quota;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.linecorp.armeria.common.HttpStatus;
 import dev.cairn.engine.replicated.RawFormat;
+import dev.cairn.net.pdapi.QuotaResponse;
 import dev.cairn.pd.api.http.HttpApi;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 import dev.cairn.pd.api.http.JsonRouter;
@@ -11,6 +11,7 @@ import dev.cairn.pd.feature.function.FunctionCatalog;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
 import dev.cairn.pd.service.keyspace.KeyspaceException;
 import dev.cairn.pd.service.keyspace.KeyspaceManager;
+import java.util.ArrayList;
 import java.util.HashMap;
 import kvproto.cairnpb.Tenant;
 
@@ -33,25 +34,19 @@ record QuotaRoutes(ResourceControl control, KeyspaceManager keyspaces, Placement
   private JsonResponse list() {
     var names = new HashMap<Integer, String>();
     keyspaces.listFrom(0).forEach(keyspace -> names.put(keyspace.getId(), keyspace.getName()));
-    var out = JsonNodeFactory.instance.arrayNode();
+    var out = new ArrayList<QuotaResponse>();
     for (var quota : TenantQuota.decode(control.etcd().list(TenantQuota.DIRECTORY))) {
       var tenant = quota.tenant();
       var usage = control.quotas().usage(tenant);
-      var entry = out.addObject();
-      if (tenant.hasName()) {
-        entry.put("name", tenant.getName());
-      }
-      if (tenant.hasKeyspace()) {
-        entry.put(
-            "keyspace", names.getOrDefault(tenant.getKeyspace(), "id " + tenant.getKeyspace()));
-      }
-      if (!tenant.getFunction().isEmpty()) {
-        entry.put("function", tenant.getFunction());
-      }
-      entry
-          .put("ru_per_sec", quota.unitsPerSecond())
-          .put("used_ru_per_sec", usage.getUnitsPerSecond())
-          .put("throttled", usage.getThrottled());
+      var keyspace = names.getOrDefault(tenant.getKeyspace(), "id " + tenant.getKeyspace());
+      out.add(
+          new QuotaResponse(
+              tenant.hasName() ? tenant.getName() : null,
+              tenant.hasKeyspace() ? keyspace : null,
+              tenant.getFunction(),
+              quota.unitsPerSecond(),
+              usage.getUnitsPerSecond(),
+              usage.getThrottled()));
     }
     return HttpApi.ok(out);
   }
