@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A channel in an application's JVM follows a host name to its new address.
-final class AddressChangeTest {
+final class MovedHostTest {
   /// The time limit is below the default time of either cache.
   @Test
   @Tag("full")
