@@ -3,6 +3,8 @@ package dev.cairn.cli.ctl;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.net.http.JsonHttpClient;
+import dev.cairn.net.pdapi.PdJson;
+import dev.cairn.net.pdapi.TlsResponse;
 import dev.cairn.net.revocation.RevocationRoute;
 import dev.cairn.net.revocation.RevokedKeys;
 import dev.cairn.net.status.TlsRoute;
@@ -73,10 +75,13 @@ record TlsRoutesClient(
 
   /// The keys of the server's certificate and CAs.
   Set<String> keysInUse() {
-    var loaded = PdHttpClient.parse(body(send("GET", TlsRoute.PATH, null)));
-    var keys = new HashSet<String>();
-    keys.add(loaded.at("/certificate/key").asText());
-    loaded.path("authorities").forEach(authority -> keys.add(authority.asText()));
+    var loaded =
+        PdJson.read(
+            TlsRoute.PATH,
+            PdHttpClient.parse(body(send("GET", TlsRoute.PATH, null))),
+            TlsResponse.class);
+    var keys = new HashSet<>(loaded.authorities());
+    keys.add(loaded.ownKey());
     return keys;
   }
 

@@ -1,13 +1,14 @@
 package dev.cairn.cluster.control;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.cluster.cert.CertificateDirectory;
 import dev.cairn.cluster.plan.ClusterState;
 import dev.cairn.cluster.plan.Server;
 import dev.cairn.cluster.plan.Step;
 import dev.cairn.net.http.JsonHttpClient;
-import dev.cairn.net.json.Json;
+import dev.cairn.net.pdapi.EncryptionResponse;
+import dev.cairn.net.pdapi.PdJson;
+import dev.cairn.net.pdapi.TlsResponse;
 import dev.cairn.rpc.channel.HostPort;
 import dev.cairn.tools.io.ErrorLine;
 import dev.cairn.tools.io.PdHttpClient;
@@ -63,10 +64,9 @@ public final class LoadedKeys {
   /// plaintext data, and absent if the server does not answer.
   public Optional<String> masterKeyId(Server server) {
     try {
-      var loaded = get(Target.of(server), "/encryption?summary");
-      var byArn = "kms:" + loaded.path("kms_key_arn").asText();
-      return Optional.of(
-          topology.encryption().canOpen(byArn) ? byArn : loaded.path("master_key").asText());
+      var loaded = encryption(Target.of(server));
+      var byArn = "kms:" + loaded.kmsKeyArn();
+      return Optional.of(topology.encryption().canOpen(byArn) ? byArn : loaded.masterKey());
     } catch (IOException _) {
       return Optional.empty();
     }
@@ -83,11 +83,11 @@ public final class LoadedKeys {
     var users = new TreeMap<String, List<String>>();
     for (var server : topology.withoutHttpServers().servers()) {
       try {
-        var arn =
-            get(Target.of(server), "/encryption?summary")
-                .path("kms_key_arn")
-                .asText("not reported by the release");
-        users.computeIfAbsent(arn, _ -> new ArrayList<>()).add(server.name());
+        var arn = encryption(Target.of(server)).kmsKeyArn();
+        users
+            .computeIfAbsent(
+                arn.isEmpty() ? "not reported by the release" : arn, _ -> new ArrayList<>())
+            .add(server.name());
       } catch (IOException e) {
         return new Step.Wait(server.name() + " does not report its encryption: " + e.getMessage());
       }
@@ -146,20 +146,14 @@ public final class LoadedKeys {
   private Optional<Step> checkCertificates(
       Target target, CertificateDirectory certificates, List<String> names) {
     try {
-      var loaded = get(target, "/tls");
-
-      var authorities =
-          loaded
-              .path("authorities")
-              .valueStream()
-              .map(JsonNode::asText)
-              .collect(Collectors.toSet());
+      var loaded = get(target, "/tls", TlsResponse.class);
+      var authorities = Set.copyOf(loaded.authorities());
       if (!authorities.equals(Set.copyOf(certificates.authorityHashes()))) {
         return waitFor(target.name + " has not loaded the current ca.pem");
       }
       return names.stream()
               .map(name -> CertificateDirectory.keyHash(certificates.certificate(name)))
-              .anyMatch(loaded.at("/certificate/key").asText()::equals)
+              .anyMatch(loaded.ownKey()::equals)
           ? Optional.empty()
           : waitFor(target.name + " has not loaded its current certificate");
     } catch (IOException e) {
@@ -171,12 +165,11 @@ public final class LoadedKeys {
     var wanted = topology.encryptionOf(server);
     var target = Target.of(server);
     try {
-      var loaded = get(target, "/encryption?summary");
-
-      if (!loaded.path("method").asText().equals(wanted.method())) {
+      var loaded = encryption(target);
+      if (!loaded.method().equals(wanted.method())) {
         return waitFor(target.name + " does not report the encryption method " + wanted.method());
       }
-      return loaded.path("master_key").asText().equals(wanted.masterKeyId())
+      return loaded.masterKey().equals(wanted.masterKeyId())
           ? Optional.empty()
           : waitFor(target.name + " still uses another master key");
     } catch (IOException e) {
@@ -184,14 +177,18 @@ public final class LoadedKeys {
     }
   }
 
-  private JsonNode get(Target target, String route) throws IOException {
+  private EncryptionResponse encryption(Target target) throws IOException {
+    return get(target, EncryptionResponse.SUMMARY_ROUTE, EncryptionResponse.class);
+  }
+
+  private <T> T get(Target target, String route, Class<T> type) throws IOException {
     var uri = http.uri(target.address, (target.isPd ? "/pd/api/v1" : "") + route);
     var response = http.send("GET", uri, null);
 
     if (response.statusCode() != 200) {
       throw new IOException("HTTP status " + response.statusCode());
     }
-    return Json.MAPPER.readValue(response.body(), JsonNode.class);
+    return PdJson.MAPPER.readValue(response.body(), type);
   }
 
   private static Optional<Step> first(Stream<Optional<Step>> steps) {
