@@ -16,19 +16,12 @@ import dev.cairn.it.cluster.RealCluster;
 import io.grpc.Channel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
-import kvproto.etcdserverpb.KVGrpc;
-import kvproto.etcdserverpb.RangeRequest;
-import kvproto.etcdserverpb.WatchCreateRequest;
-import kvproto.etcdserverpb.WatchGrpc;
-import kvproto.etcdserverpb.WatchRequest;
 import kvproto.kvrpcpb.CheckTxnStatusRequest;
 import kvproto.kvrpcpb.CleanupRequest;
 import kvproto.kvrpcpb.CommitRequest;
@@ -41,12 +34,8 @@ import kvproto.kvrpcpb.RawGetRequest;
 import kvproto.kvrpcpb.RawPutRequest;
 import kvproto.kvrpcpb.RawPutResponse;
 import kvproto.kvrpcpb.ResolveLockRequest;
-import kvproto.meta_storagepb.GetRequest;
-import kvproto.meta_storagepb.MetaStorageGrpc;
 import kvproto.tikvpb.BatchCommandsRequest.Request;
 import kvproto.tikvpb.TikvGrpc;
-import org.assertj.core.api.Assertions;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -57,7 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests what each role may do on a running cluster, directly, in batches and through forwarding.
 @Tag("full")
-final class RolesIT extends RefusalCases {
+final class RolesIT extends EtcdRoleCases {
   private static final String DENIED = "permission denied for";
   private static final ByteString VALUE = ByteString.copyFromUtf8("secret-value");
 
@@ -601,93 +590,6 @@ final class RolesIT extends RefusalCases {
                     line -> line.matches(auditLine("admin", "POST /pd/api/v2/keyspaces", "200")))
                 .anyMatch(line ->
                     line.matches(auditLine("admin", "etcdserverpb.KV/Put", "INVALID_ARGUMENT"))));
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void etcdKeysNeedTheRoleOfTheRoutesThatShowThem(boolean forwarded) {
-    var safePoint = "/tidb/store/gcworker/saved_safe_point";
-    for (var open :
-        List.of(
-            safePoint + " ",
-            "/tidb/ /tidb0",
-            "/a /cairn/",
-            "/cairn0 /d",
-            "resource_group/controller ")) {
-      assertThat(etcdReads("reader", forwarded, open)).as(open).containsOnly("OK");
-    }
-    for (var range :
-        List.of(
-            "/cairn/function/pop ",
-            "/cairn/function/ /cairn/function0",
-            "/cairn/quota/ /cairn/quota0",
-            "/cairn/jobs/1 ",
-            "/global/config/source_id ",
-            "resource_group/settings/default ",
-            "resource_group/keyspace/settings/1/default ",
-            "/a /d",
-            "\0 \0")) {
-      assertThat(etcdReads("reader", forwarded, range))
-          .as(range)
-          .allMatch(
-              result -> result.matches("PERMISSION_DENIED: " + DENIED + " 'reader'.*viewer role"));
-      for (var name : List.of("viewer", "admin", "member")) {
-        assertThat(etcdReads(name, forwarded, range)).as(range).containsOnly("OK");
-      }
-    }
-    var pd = forwarded ? cluster.follower() : cluster.leader();
-    var audited = auditLine("monitor", "etcdserverpb.KV/Range", "denied");
-    // Repeated, because other tests may have used up this minute's audit lines for denials.
-    await()
-        .atMost(RolesFixture.TIMEOUT.multipliedBy(2))
-        .untilAsserted(() -> {
-          assertThat(etcdReads("monitor", forwarded, "\0 \0"))
-              .allMatch(result -> result.contains(DENIED));
-          assertThat(Files.readAllLines(pd.auditLog())).anyMatch(line -> line.matches(audited));
-        });
-  }
-
-  @Test
-  void aWatchEndsWhenItsCallerLosesTheRoleForIt() throws Exception {
-    var watch =
-        WatchGrpc.newBlockingV2Stub(cluster.pdChannel("demoted", true))
-            .withDeadlineAfter(RolesFixture.TIMEOUT)
-            .watch();
-    var keys = WatchCreateRequest.newBuilder().setKey(ByteString.copyFromUtf8("/cairn/jobs/1"));
-    watch.write(WatchRequest.newBuilder().setCreateRequest(keys).build());
-    assertThat(watch.read().getCreated()).isTrue();
-
-    var roles = Path.of(cluster.file("roles.toml"));
-    var demoted = Files.readString(roles).replace("demoted = \"viewer\"", "demoted = {}");
-    var next = Files.writeString(roles.resolveSibling("roles.next"), demoted);
-    Files.move(next, roles, StandardCopyOption.ATOMIC_MOVE);
-
-    assertThatThrownBy(watch::read).hasMessageStartingWith("UNAVAILABLE");
-    assertThat(etcdReads("demoted", true, "/cairn/jobs/1 "))
-        .allMatch(result -> result.contains(DENIED));
-  }
-
-  /// The outcomes of reading a range with both protocols. A space separates its key and its end.
-  private static List<String> etcdReads(String name, boolean forwarded, String range) {
-    var channel = cluster.pdChannel(name, forwarded);
-    var key = ByteString.copyFromUtf8(range.substring(0, range.indexOf(' ')));
-    var end = ByteString.copyFromUtf8(range.substring(range.indexOf(' ') + 1));
-    return Stream.<ThrowingCallable>of(
-            () ->
-                KVGrpc.newBlockingStub(channel)
-                    .range(RangeRequest.newBuilder().setKey(key).setRangeEnd(end).build()),
-            () ->
-                MetaStorageGrpc.newBlockingStub(channel)
-                    .get(GetRequest.newBuilder().setKey(key).setRangeEnd(end).build()))
-        .map(Assertions::catchThrowable)
-        .map(failure -> failure == null ? "OK" : failure.getMessage())
-        .toList();
-  }
-
-  private static String auditLine(String name, String route, String result) {
-    return "\\{'time':'.+Z','name':'%s','peer':'127.0.0.1:\\d+','route':'%s','result':'%s'}"
-        .formatted(name, route, result)
-        .replace('\'', '"');
   }
 
   @Test
