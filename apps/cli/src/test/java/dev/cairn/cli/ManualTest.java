@@ -27,6 +27,13 @@ final class ManualTest {
   }
 
   @Test
+  void everyCommandLineOfThePreviousReleaseParses() throws IOException {
+    var page = MarkdownPage.read(ROOT.resolve("testing/compat/releases/0.5/manual.txt"));
+    assertThat(page.blockLines()).contains("cairn status");
+    assertThat(COMMANDS.errors(page)).isEmpty();
+  }
+
+  @Test
   void everyRelativeLinkResolves() throws IOException {
     var broken = new ArrayList<String>();
     for (var page : pages()) {

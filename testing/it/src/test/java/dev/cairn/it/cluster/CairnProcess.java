@@ -28,6 +28,8 @@ public final class CairnProcess extends ChildProcess {
           "/org/junit/",
           "/org/apache/maven/",
           "/org/assertj/",
+          "/org/springframework/",
+          "/spring-boot-starter/target/",
           "/org/awaitility/",
           "/benchmarks/target/",
           "/milo-sdk-server/");

@@ -1,9 +1,11 @@
 package dev.cairn.it.cluster;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import dev.cairn.cli.Main;
 import dev.cairn.cli.terminal.Console;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -42,9 +44,15 @@ public record Command(List<String> line, int code, String output) {
 
   /// Runs a client command of `cairn` in this JVM, which is far cheaper than starting one.
   public static Command cairn(List<String> arguments) {
+    return cairn(arguments, "");
+  }
+
+  /// Like [#cairn(List)], with this standard input.
+  public static Command cairn(List<String> arguments, String input) {
     var output = new StringWriter();
     var writer = new PrintWriter(output, true);
-    var console = new Console(writer, writer);
+    var in = new ByteArrayInputStream(input.getBytes(UTF_8));
+    var console = new Console(writer, writer, in, new Console(writer, writer).bytes());
     int code =
         assertTimeoutPreemptively(
             RealCluster.DEADLINE.multipliedBy(2),
