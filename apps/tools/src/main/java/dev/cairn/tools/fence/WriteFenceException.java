@@ -12,7 +12,8 @@ public final class WriteFenceException extends CairnException {
 
   /// Why the call failed.
   public enum Kind {
-
+    /// The cluster is one of TiKV.
+    UNSUPPORTED,
     /// The caller's role may not do this. Nothing has changed.
     DENIED,
     /// The fence does not have the expected version. Nothing has changed.

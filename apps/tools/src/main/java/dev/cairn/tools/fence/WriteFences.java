@@ -111,7 +111,11 @@ public final class WriteFences {
     try {
       return connection.awaitPd(connection.pd().call(call), connection.timeout());
     } catch (CairnException e) {
-      if (Status.fromThrowable(e).getCode() == Status.Code.PERMISSION_DENIED) {
+      var code = Status.fromThrowable(e).getCode();
+      if (code == Status.Code.UNIMPLEMENTED) {
+        throw new WriteFenceException(Kind.UNSUPPORTED, "the PD of TiKV has no write fences", e);
+      }
+      if (code == Status.Code.PERMISSION_DENIED) {
         throw new WriteFenceException(Kind.DENIED, String.valueOf(e.getMessage()), e);
       }
       throw e;

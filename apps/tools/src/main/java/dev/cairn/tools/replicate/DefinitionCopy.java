@@ -125,7 +125,8 @@ final class DefinitionCopy {
   private static void compareFunctionsAndQuotas(Replication replication) {
     var current = replication.standby().definitions();
     var copies = byName(current);
-    var originals = byName(replication.primary().definitions());
+    var originals =
+        replication.primary().findDefinitions().map(DefinitionCopy::byName).orElse(copies);
     for (var name : Sets.union(originals.keySet(), copies.keySet())) {
       if (!Objects.equals(originals.get(name), copies.get(name))
           && storedId(name, current).isPresent()) {
@@ -269,7 +270,12 @@ final class DefinitionCopy {
   }
 
   private void copyFunctionsAndQuotas() {
-    var originals = byName(replication.primary().definitions());
+    var listed = replication.primary().findDefinitions();
+    if (listed.isEmpty()) {
+      caveats.add("functions and quotas are not copied: the primary's PD cannot list them");
+      return;
+    }
+    var originals = byName(listed.get());
     var current = standby.definitions();
     var copies = byName(current);
 
@@ -291,7 +297,8 @@ final class DefinitionCopy {
     if (copies.isEmpty()) {
       return Optional.empty();
     }
-    var originals = byName(replication.primary().definitions());
+    var originals =
+        replication.primary().findDefinitions().map(DefinitionCopy::byName).orElse(copies);
     return copies.keySet().stream()
         .filter(name -> !originals.containsKey(name))
         .findFirst()

@@ -68,7 +68,7 @@ record FenceSlot(WriteFences fences, int keyspace, String flags) {
   }
 
   /// Tells the stores of the current fences. Names the servers that have not confirmed them; empty
-  /// if all have. Throws [WriteFenceException] if a server has no fences.
+  /// if all have.
   Optional<String> confirm() {
     try {
       fences.awaitEnforced(CONFIRM_TIMEOUT);

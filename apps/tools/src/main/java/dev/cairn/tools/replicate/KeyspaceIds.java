@@ -9,7 +9,7 @@ import java.util.Optional;
 import kvproto.cairnpb.GetDefinitionsResponse;
 
 /// Compares the keyspace ids of two clusters. Roles name keyspaces by id, so a standby should have
-/// the primary's. It has others if its keyspaces were created by hand , or their ids were taken.
+/// the primary's. It has others if its keyspaces were created by hand, or their ids were taken.
 final class KeyspaceIds {
   private KeyspaceIds() {}
 

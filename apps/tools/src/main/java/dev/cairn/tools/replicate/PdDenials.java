@@ -9,12 +9,14 @@ import java.util.concurrent.CompletableFuture;
 final class PdDenials {
   private PdDenials() {}
 
-  /// Waits for `call`, and returns `fallback` if the caller's role does not allow it.
+  /// Waits for `call`, and returns `fallback` if the caller's role does not allow it, or PD is that
+  /// of TiKV.
   static <T> T orElse(CompletableFuture<T> call, T fallback) {
     try {
       return PdClient.await(call);
     } catch (CairnException e) {
-      if (Status.fromThrowable(e).getCode() == Status.Code.PERMISSION_DENIED) {
+      var code = Status.fromThrowable(e).getCode();
+      if (code == Status.Code.PERMISSION_DENIED || code == Status.Code.UNIMPLEMENTED) {
         return fallback;
       }
       throw e;

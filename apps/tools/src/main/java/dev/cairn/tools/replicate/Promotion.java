@@ -144,7 +144,7 @@ final class Promotion {
             + (isRecorded
                 ? ""
                 : ". The standby cannot recognise the primary's plain timestamps, since recording"
-                    + " the cut-over needs an admin certificate "));
+                    + " the cut-over needs an admin certificate"));
   }
 
   /// Records the break in history, and removes the standby's fence, which must not have changed.

@@ -2,6 +2,7 @@ package dev.cairn.tools.replicate;
 
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Comparators;
+import dev.cairn.base.error.CairnException;
 import dev.cairn.base.format.TikvErrorTexts;
 import dev.cairn.client.ApiVersion;
 import dev.cairn.client.CairnClient;
@@ -15,11 +16,13 @@ import dev.cairn.rpc.placement.PdRetries;
 import dev.cairn.tools.fence.WriteFence;
 import dev.cairn.tools.fence.WriteFences;
 import dev.cairn.tools.io.PdHttpClient;
+import io.grpc.Status;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -147,11 +150,26 @@ public final class Site implements AutoCloseable {
 
   /// PD's current keyspaces, functions, quotas and other definitions.
   GetDefinitionsResponse definitions() {
+    return findDefinitions()
+        .orElseThrow(() ->
+            new RejectedException(
+                "the PD of TiKV cannot list its keyspaces; name a --keyspace", null));
+  }
+
+  /// Empty for the PD of TiKV.
+  Optional<GetDefinitionsResponse> findDefinitions() {
     var known = definitions;
-    var current = PdClient.await(definitionsClient().get(known.getDigest()));
-    var found = current.getDigest().equals(known.getDigest()) ? known : current;
-    definitions = found;
-    return found;
+    try {
+      var current = PdClient.await(definitionsClient().get(known.getDigest()));
+      var found = current.getDigest().equals(known.getDigest()) ? known : current;
+      definitions = found;
+      return Optional.of(found);
+    } catch (CairnException e) {
+      if (Status.fromThrowable(e).getCode() == Status.Code.UNIMPLEMENTED) {
+        return Optional.empty();
+      }
+      throw e;
+    }
   }
 
   DefinitionsClient definitionsClient() {

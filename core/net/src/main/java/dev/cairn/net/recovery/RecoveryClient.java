@@ -46,7 +46,7 @@ public final class RecoveryClient implements AutoCloseable {
   }
 
   private static <T> T parse(HostPort address, HttpResponse<String> response, Class<T> type) {
-    var unsupported = address + "  is not a PD of a release that supports recovery";
+    var unsupported = address + " is not a PD of Cairn";
     if (response.statusCode() == 404) {
       throw new CairnException(ErrorCode.REQUEST_FAILED, unsupported);
     }

@@ -114,8 +114,7 @@ public final class RevocationExchange implements AutoCloseable {
         http.send("GET", http.uri(member, PATH + "?known=" + revocations.keys().digest()), null);
     switch (response.statusCode()) {
       case 200 -> merge(member, RevokedKeys.fromJson(response.body()));
-      // A member without mutual TLS
-      // answers 403.
+      // A member without mutual TLS answers 403.
       case 204, 403 -> {}
       default -> throw new IOException("HTTP status " + response.statusCode());
     }

@@ -202,7 +202,7 @@ public final class PdClient implements AutoCloseable {
   }
 
   /// Whether PD says that the stores use API V2. It does not before the first store has started,
-  /// nor does the PD of TiKV .
+  /// nor does the PD of TiKV.
   public CompletableFuture<Boolean> isApiV2() {
     return bootstrapState().thenApply(IsBootstrappedResponse::getCairnIsApiV2);
   }

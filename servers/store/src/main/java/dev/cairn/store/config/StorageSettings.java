@@ -46,8 +46,7 @@ public record StorageSettings(
       throw new IllegalArgumentException("api-version must be 1 or 2, not " + apiVersion);
     }
     if (apiVersion == 2 && !enableTtl) {
-      throw new IllegalArgumentException(
-          "api-version 2 ConfigChecks.requires TTL: set enable-ttl to true");
+      throw new IllegalArgumentException("api-version 2 requires TTL: set enable-ttl to true");
     }
     if (ttlCheckPollInterval.isNegative() || ttlCheckPollInterval.isZero()) {
       throw new IllegalArgumentException("ttl-check-poll-interval must not be 0");

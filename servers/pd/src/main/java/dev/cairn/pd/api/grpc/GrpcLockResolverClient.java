@@ -114,7 +114,7 @@ final class GrpcLockResolverClient implements LockResolverClient {
     return format(location) == RawFormat.V2 ? APIVersion.V2 : APIVersion.V1;
   }
 
-  /// The format of the leader's store, from its heartbeats .
+  /// The format of the leader's store, from its heartbeats.
   private RawFormat format(RegionLocation location) throws IOException {
     var leader = location.region().leader();
     var format = leader == null ? null : driver.reportedFormat(leader.store());
