@@ -1,5 +1,6 @@
 package dev.cairn.base.encryption;
 
+import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.cairn.base.error.CairnException;
@@ -26,9 +27,11 @@ public final class MasterKeyFile {
     if (content.length > BYTES_MAX) {
       throw malformed(name, "it is larger than " + BYTES_MAX + " bytes");
     }
-    var text = new String(content, UTF_8).replaceFirst("^\uFEFF", "").strip();
+    // Windows PowerShell redirects output as UTF-16, whose byte order mark starts with FE or FF.
+    boolean isUtf16 = content.length > 0 && (content[0] & 0xfe) == 0xfe;
+    var text = new String(content, isUtf16 ? UTF_16 : UTF_8).replaceFirst("^\uFEFF", "").strip();
     if (!text.chars().allMatch(HexFormat::isHexDigit)) {
-      throw malformed(name, "it contains other characters, or is not saved as UTF-8");
+      throw malformed(name, "it contains other characters");
     }
     if (text.length() != DIGITS) {
       throw malformed(name, "it has " + text.length());

@@ -20,15 +20,10 @@ final class MasterKeyFileTest {
         List.of(
             DIGITS.getBytes(UTF_8),
             (" " + DIGITS.toUpperCase(Locale.ROOT) + "\n\n").getBytes(UTF_8),
-            ("\uFEFF" + DIGITS + "\r\n").getBytes(UTF_8))) {
+            ("\uFEFF" + DIGITS + "\r\n").getBytes(UTF_8),
+            ("\uFEFF" + DIGITS + "\r\n").getBytes(StandardCharsets.UTF_16LE))) {
       assertThat(MasterKeyFile.parse(content, "k")).isEqualTo(HexFormat.of().parseHex(DIGITS));
     }
-  }
-
-  @Test
-  void anotherEncodingIsRefusedWithItsCause() {
-    assertThatThrownBy(() -> MasterKeyFile.parse(DIGITS.getBytes(StandardCharsets.UTF_16), "k"))
-        .hasMessageContaining("not saved as UTF-8");
   }
 
   @Test
