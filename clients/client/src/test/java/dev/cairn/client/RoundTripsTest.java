@@ -263,19 +263,19 @@ final class RoundTripsTest {
     }
 
     @Override
-    public OptionalLong timestamp() {
+    public OptionalLong timestamp(Duration timeout) {
       depth++;
-      return real.timestamp();
+      return real.timestamp(timeout);
     }
 
     @Override
-    public OptionalLong safePoint() {
+    public OptionalLong safePoint(Duration timeout) {
       return OptionalLong.of(0);
     }
 
     @Override
-    public Optional<RegionLeader> region(Key stored) {
-      return real.region(stored);
+    public Optional<RegionLeader> region(Key stored, Duration timeout) {
+      return real.region(stored, timeout);
     }
 
     @Override

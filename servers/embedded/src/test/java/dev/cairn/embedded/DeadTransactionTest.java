@@ -241,7 +241,13 @@ final class DeadTransactionTest {
 
   private static Context contextOf(String key) {
     var stored = KeyCodec.TXN.toStored(ByteString.copyFromUtf8(key));
-    var led = client.txn().context().cluster().region(stored).orElseThrow();
+    var led =
+        client
+            .txn()
+            .context()
+            .cluster()
+            .region(stored, client.txn().context().timeout())
+            .orElseThrow();
     return Context.newBuilder()
         .setRegionId(led.region().getId())
         .setRegionEpoch(led.region().getRegionEpoch())
@@ -296,18 +302,18 @@ final class DeadTransactionTest {
     }
 
     @Override
-    public OptionalLong timestamp() {
-      return cluster.timestamp();
+    public OptionalLong timestamp(Duration timeout) {
+      return cluster.timestamp(timeout);
     }
 
     @Override
-    public OptionalLong safePoint() {
-      return cluster.safePoint();
+    public OptionalLong safePoint(Duration timeout) {
+      return cluster.safePoint(timeout);
     }
 
     @Override
-    public Optional<RegionLeader> region(Key stored) {
-      return cluster.region(stored);
+    public Optional<RegionLeader> region(Key stored, Duration timeout) {
+      return cluster.region(stored, timeout);
     }
 
     @Override

@@ -485,18 +485,18 @@ final class WatchTest {
     }
 
     @Override
-    public OptionalLong timestamp() {
-      return cluster.timestamp();
+    public OptionalLong timestamp(Duration timeout) {
+      return cluster.timestamp(timeout);
     }
 
     @Override
-    public OptionalLong safePoint() {
-      return cluster.safePoint();
+    public OptionalLong safePoint(Duration timeout) {
+      return cluster.safePoint(timeout);
     }
 
     @Override
-    public Optional<RegionLeader> region(Key stored) {
-      return cluster.region(stored);
+    public Optional<RegionLeader> region(Key stored, Duration timeout) {
+      return cluster.region(stored, timeout);
     }
 
     @Override

@@ -25,20 +25,20 @@ import org.jspecify.annotations.Nullable;
 /// Prints the requests and responses between a client and the cluster, for the demo.
 record NarratedCluster(TxnCluster delegate, KeyCodec codec, Console console) implements TxnCluster {
   @Override
-  public OptionalLong timestamp() {
-    var timestamp = delegate.timestamp();
+  public OptionalLong timestamp(Duration timeout) {
+    var timestamp = delegate.timestamp(timeout);
     timestamp.ifPresent(at -> console.say("    PD allocates timestamp " + at));
     return timestamp;
   }
 
   @Override
-  public OptionalLong safePoint() {
-    return delegate.safePoint();
+  public OptionalLong safePoint(Duration timeout) {
+    return delegate.safePoint(timeout);
   }
 
   @Override
-  public Optional<RegionLeader> region(Key stored) {
-    return delegate.region(stored);
+  public Optional<RegionLeader> region(Key stored, Duration timeout) {
+    return delegate.region(stored, timeout);
   }
 
   @Override

@@ -37,7 +37,7 @@ final class SimTxnClient {
             Duration.ofMillis(random.logUniform(300, 3_000)));
     this.lockTtlNanos = config.lockTtl().toNanos();
     var env = Objects.requireNonNull(client.machine().process()).env();
-    this.transactions = new TxnClient(cluster, env.clock(), env.random(), config);
+    this.transactions = TxnContext.of(cluster, env.clock(), env.random(), config).client();
   }
 
   /// The public API for a client. Its timeout is short, so that commits end undetermined often.

@@ -60,7 +60,11 @@ final class SimTxnCluster implements TxnCluster {
   }
 
   @Override
-  public OptionalLong timestamp() {
+  public OptionalLong timestamp(Duration timeout) {
+    return timestamp();
+  }
+
+  OptionalLong timestamp() {
     return client
         .session()
         .callPd(services -> services.oracle().next(1))
@@ -70,12 +74,16 @@ final class SimTxnCluster implements TxnCluster {
 
   /// Like client-java and client-rust, this client leaves the safe point check to the stores.
   @Override
-  public OptionalLong safePoint() {
+  public OptionalLong safePoint(Duration timeout) {
     return OptionalLong.of(0);
   }
 
   @Override
-  public Optional<RegionLeader> region(Key stored) {
+  public Optional<RegionLeader> region(Key stored, Duration timeout) {
+    return region(stored);
+  }
+
+  Optional<RegionLeader> region(Key stored) {
     return client
         .session()
         .callPd(services -> Optional.ofNullable(services.driver().regionOf(stored)))

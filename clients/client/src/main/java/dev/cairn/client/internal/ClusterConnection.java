@@ -129,12 +129,6 @@ public final class ClusterConnection implements AutoCloseable {
 
   /// Connects on the caller's event loops, which [#close] leaves open.
   public static ClusterConnection connect(
-      List<String> endpoints, Duration timeout, EventLoops eventLoops) {
-    return connect(endpoints, timeout, eventLoops, Tls.NONE);
-  }
-
-  /// The same, with TLS.
-  public static ClusterConnection connect(
       List<String> endpoints, Duration timeout, EventLoops eventLoops, Tls tls) {
     return new ClusterConnection(
         ConnectionConfig.forTools(endpoints, timeout, tls), timeout, eventLoops, false);

@@ -1,6 +1,5 @@
 package dev.cairn.client.internal;
 
-import com.google.protobuf.ByteString;
 import kvproto.kvrpcpb.Context;
 import kvproto.metapb.Peer;
 import kvproto.metapb.Region;
@@ -15,12 +14,5 @@ public record RegionRoute(Region region, Peer leader, String address, Context co
             .setPeer(leader)
             .build();
     return new RegionRoute(region, leader, address, context);
-  }
-
-  /// Whether `key` belongs to the Region.
-  public boolean contains(ByteString key) {
-    var order = ByteString.unsignedLexicographicalComparator();
-    return order.compare(region.getStartKey(), key) <= 0
-        && (region.getEndKey().isEmpty() || order.compare(key, region.getEndKey()) < 0);
   }
 }

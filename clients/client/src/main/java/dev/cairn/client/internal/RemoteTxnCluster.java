@@ -43,28 +43,13 @@ public final class RemoteTxnCluster implements TxnCluster, AutoCloseable {
   }
 
   @Override
-  public OptionalLong timestamp() {
-    return timestamp(cluster.timeout());
-  }
-
-  @Override
   public OptionalLong timestamp(Duration timeout) {
     return OptionalLong.of(cluster.awaitPd(cluster.pd().timestamp(), timeout));
   }
 
   @Override
-  public OptionalLong safePoint() {
-    return safePoint(cluster.timeout());
-  }
-
-  @Override
   public OptionalLong safePoint(Duration timeout) {
     return OptionalLong.of(cluster.awaitPd(safePoint.get(), timeout));
-  }
-
-  @Override
-  public Optional<RegionLeader> region(Key stored) {
-    return region(stored, cluster.timeout());
   }
 
   @Override

@@ -65,7 +65,13 @@ public final class Router {
 
   /// Creates a router with the default policy and without circuit breakers, limits or metrics.
   public Router(Clock clock, RandomSource random) {
-    this(clock, random, RequestPolicy.DEFAULT, StoreAvailability.UNKNOWN, ClientMetrics.NONE);
+    this(
+        clock,
+        random,
+        RequestPolicy.DEFAULT,
+        StoreAvailability.UNKNOWN,
+        ClientMetrics.NONE,
+        CallLimiter.unlimited(clock));
   }
 
   /// The same, with concurrency limits. `timers` runs a task after a delay.
@@ -81,16 +87,6 @@ public final class Router {
         StoreAvailability.UNKNOWN,
         ClientMetrics.NONE,
         new CallLimiter(limits, clock, timers, ClientMetrics.NONE));
-  }
-
-  /// Creates a router without concurrency limits.
-  public Router(
-      Clock clock,
-      RandomSource random,
-      RequestPolicy policy,
-      StoreAvailability stores,
-      ClientMetrics metrics) {
-    this(clock, random, policy, stores, metrics, CallLimiter.unlimited(clock));
   }
 
   /// Creates a router with an empty cache.

@@ -1,12 +1,9 @@
 package dev.cairn.client.txn;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.base.env.Clock;
-import dev.cairn.base.env.RandomSource;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.error.RejectedException;
 import dev.cairn.client.routing.CallDeadline;
-import dev.cairn.client.routing.CallLimiter;
 import dev.cairn.client.routing.KeyCodec;
 import dev.cairn.client.routing.Router;
 import dev.cairn.client.routing.ScanCursor;
@@ -33,15 +30,6 @@ public final class TxnClient {
   private final RegionRequestSender snapshotSender;
   private final LockResolver resolver;
   private final HotKeys hotKeys;
-
-  /// Creates a client for API V1 with a Region cache of its own.
-  public TxnClient(TxnCluster cluster, Clock clock, RandomSource random, TxnConfig config) {
-    this(
-        cluster,
-        new Router(clock, random, CallLimiter.POLICY, cluster::schedule),
-        KeyCodec.TXN,
-        config);
-  }
 
   /// Creates a client that shares `router`. Its keys are wire keys.
   public TxnClient(TxnCluster cluster, Router router, KeyCodec codec, TxnConfig config) {

@@ -22,30 +22,16 @@ import org.jspecify.annotations.Nullable;
 /// The cluster access and threading that transactions need. Implementations must be thread-safe;
 /// remote calls block until they complete.
 public interface TxnCluster {
-  /// A new timestamp from PD, greater than all earlier ones; empty if PD does not respond.
-  OptionalLong timestamp();
-
-  /// Like [#timestamp()], but may throw [CairnException] once `timeout` has passed.
-  default OptionalLong timestamp(Duration timeout) {
-    return timestamp();
-  }
+  /// A new timestamp from PD, greater than all earlier ones; empty if PD does not respond. Like the
+  /// other calls to PD, it may throw [CairnException] once `timeout` has passed.
+  OptionalLong timestamp(Duration timeout);
 
   /// The GC safe point; empty if PD does not respond.
-  OptionalLong safePoint();
-
-  /// Like [#safePoint()], but may throw [CairnException] once `timeout` has passed.
-  default OptionalLong safePoint(Duration timeout) {
-    return safePoint();
-  }
+  OptionalLong safePoint(Duration timeout);
 
   /// The Region that contains the memcomparable key `stored` according to PD; empty if PD does not
   /// respond or knows none.
-  Optional<RegionLeader> region(Key stored);
-
-  /// Like [#region(Key)], but may throw [CairnException] once `timeout` has passed.
-  default Optional<RegionLeader> region(Key stored, Duration timeout) {
-    return region(stored);
-  }
+  Optional<RegionLeader> region(Key stored, Duration timeout);
 
   /// May fill the client's Region cache for these stored keys, with few calls to PD. May throw
   /// [CairnException] once `timeout` has passed.

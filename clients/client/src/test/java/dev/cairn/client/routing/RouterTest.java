@@ -47,7 +47,13 @@ final class RouterTest {
   private final Env env = SystemEnv.create();
   private final ManualClock clock = new ManualClock();
   private final Router router =
-      new Router(clock, env.random(), RequestPolicy.DEFAULT, health, ClientMetrics.NONE);
+      new Router(
+          clock,
+          env.random(),
+          RequestPolicy.DEFAULT,
+          health,
+          ClientMetrics.NONE,
+          CallLimiter.unlimited(clock));
   private final CallDeadline call = router.deadlineIn(Duration.ofHours(1));
   private final RegionLocation location = router.update(REGION, peer(1));
 

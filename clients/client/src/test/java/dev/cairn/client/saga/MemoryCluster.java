@@ -103,17 +103,17 @@ public final class MemoryCluster implements TxnCluster {
   }
 
   @Override
-  public OptionalLong timestamp() {
+  public OptionalLong timestamp(Duration timeout) {
     return OptionalLong.of((Math.max(firstMillis, clock.wallMillis()) << 18) + ++counter);
   }
 
   @Override
-  public OptionalLong safePoint() {
+  public OptionalLong safePoint(Duration timeout) {
     return OptionalLong.of(0);
   }
 
   @Override
-  public Optional<RegionLeader> region(Key stored) {
+  public Optional<RegionLeader> region(Key stored, Duration timeout) {
     var leader = Peer.newBuilder().setId(2).setStoreId(1).build();
     return Optional.of(
         new RegionLeader(Region.newBuilder().setId(1).addPeers(leader).build(), leader));
@@ -207,7 +207,7 @@ public final class MemoryCluster implements TxnCluster {
             .build();
       }
     }
-    long commitTs = timestamp().orElseThrow();
+    long commitTs = timestamp(Duration.ZERO).orElseThrow();
     for (var mutation : request.getMutationsList()) {
       data.computeIfAbsent(mutation.getKey(), _ -> new ArrayList<>())
           .add(new Version(commitTs, mutation.getOp() == Op.Put, mutation.getValue()));

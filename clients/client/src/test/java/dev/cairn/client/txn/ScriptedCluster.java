@@ -9,6 +9,7 @@ import dev.cairn.base.testing.ManualClock;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.error.InterruptedCallException;
 import dev.cairn.client.error.UnavailableException;
+import dev.cairn.client.internal.TxnContext;
 import dev.cairn.client.routing.KeyCodec;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -125,11 +126,10 @@ final class ScriptedCluster implements TxnCluster {
             return 0;
           }
         };
-    return new TxnClient(this, clock, random, config);
+    return TxnContext.of(this, clock, random, config).client();
   }
 
-  @Override
-  public OptionalLong timestamp() {
+  OptionalLong timestamp() {
     return OptionalLong.of(Timestamps.of(clock.wallMillis(), ++counter));
   }
 
@@ -144,12 +144,12 @@ final class ScriptedCluster implements TxnCluster {
   }
 
   @Override
-  public OptionalLong safePoint() {
+  public OptionalLong safePoint(Duration timeout) {
     return OptionalLong.of(safePoint);
   }
 
   @Override
-  public Optional<RegionLeader> region(Key stored) {
+  public Optional<RegionLeader> region(Key stored, Duration timeout) {
     boolean isLow = stored.compareTo(Key.of(MIDDLE.toByteArray())) < 0;
     var leader = Peer.newBuilder().setId(isLow ? 11 : 12).setStoreId(1).build();
     var region =

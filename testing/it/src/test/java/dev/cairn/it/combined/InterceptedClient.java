@@ -98,28 +98,13 @@ final class InterceptedClient implements TxnCluster {
   }
 
   @Override
-  public OptionalLong timestamp() {
-    return cluster.timestamp();
-  }
-
-  @Override
   public OptionalLong timestamp(Duration timeout) {
     return cluster.timestamp(timeout);
   }
 
   @Override
-  public OptionalLong safePoint() {
-    return cluster.safePoint();
-  }
-
-  @Override
   public OptionalLong safePoint(Duration timeout) {
     return cluster.safePoint(timeout);
-  }
-
-  @Override
-  public Optional<RegionLeader> region(Key stored) {
-    return cluster.region(stored);
   }
 
   @Override

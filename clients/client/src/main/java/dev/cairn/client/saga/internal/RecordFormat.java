@@ -1,5 +1,7 @@
 package dev.cairn.client.saga.internal;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.io.ByteArrayDataOutput;
 import com.google.common.io.ByteStreams;
 import com.google.protobuf.ByteString;
@@ -98,13 +100,13 @@ public final class RecordFormat {
                 readText(in),
                 readText(in)));
     int step = run.progress().step();
-    require(step >= 0 && step < signature.steps().size(), "there is no step " + step);
+    checkArgument(step >= 0 && step < signature.steps().size(), "there is no step " + step);
     return run;
   }
 
   private static Signature readSignature(ByteBuffer in) {
     int kind = in.get();
-    require(kind == SAGA || kind == TCC, "unknown kind " + kind);
+    checkArgument(kind == SAGA || kind == TCC, "unknown kind " + kind);
     var name = readText(in);
     var steps = new ArrayList<String>();
     for (int left = in.getInt(); left > 0; left--) {
@@ -125,7 +127,7 @@ public final class RecordFormat {
             null);
       }
       T decoded = reader.apply(in);
-      require(!in.hasRemaining(), "it is too long");
+      checkArgument(!in.hasRemaining(), "it is too long");
       return decoded;
     } catch (BufferUnderflowException | IllegalArgumentException e) {
       var reason = e instanceof BufferUnderflowException ? "it is too short" : e.getMessage();
@@ -162,13 +164,7 @@ public final class RecordFormat {
 
   private static ByteString readBytes(ByteBuffer in) {
     int length = in.getInt();
-    require(length >= 0 && length <= in.remaining(), "it is too short");
+    checkArgument(length >= 0 && length <= in.remaining(), "it is too short");
     return ByteString.copyFrom(in, length);
-  }
-
-  private static void require(boolean holds, String problem) {
-    if (!holds) {
-      throw new IllegalArgumentException(problem);
-    }
   }
 }
