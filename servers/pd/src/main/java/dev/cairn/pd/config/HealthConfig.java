@@ -1,5 +1,7 @@
 package dev.cairn.pd.config;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.config.Default;
 import java.time.Duration;
@@ -30,17 +32,12 @@ public record HealthConfig(
   public static final HealthConfig DEFAULT = ConfigRecords.defaults(HealthConfig.class);
 
   public HealthConfig {
-    require(interval.toMillis() >= 100, "interval must be at least 100 ms");
-    require(
+    checkArgument(interval.toMillis() >= 100, "interval must be at least 100 ms");
+    checkArgument(
         timeout.isPositive() && timeout.compareTo(interval) <= 0,
         "timeout must be positive, and no longer than interval");
-    require(threshold >= 2, "threshold must be at least 2: a single failed check is inconclusive");
-    require(leaseTtl.isPositive(), "lease-ttl must be positive");
-  }
-
-  private static void require(boolean condition, String message) {
-    if (!condition) {
-      throw new IllegalArgumentException(message);
-    }
+    checkArgument(
+        threshold >= 2, "threshold must be at least 2: a single failed check is inconclusive");
+    checkArgument(leaseTtl.isPositive(), "lease-ttl must be positive");
   }
 }

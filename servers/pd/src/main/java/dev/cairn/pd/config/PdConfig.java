@@ -1,5 +1,7 @@
 package dev.cairn.pd.config;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import dev.cairn.base.config.ConfigBinder;
 import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.config.ConfigSource;
@@ -58,12 +60,8 @@ public record PdConfig(
     Security security) {
 
   public PdConfig {
-    if (name.isBlank()) {
-      throw new IllegalArgumentException("name must not be empty");
-    }
-    if (tsoSaveInterval.toMillis() < 1) {
-      throw new IllegalArgumentException("tso-save-interval must be at least 1 ms");
-    }
+    checkArgument(!name.isBlank(), "name must not be empty");
+    checkArgument(tsoSaveInterval.toMillis() >= 1, "tso-save-interval must be at least 1 ms");
   }
 
   /// Logging.

@@ -1,5 +1,7 @@
 package dev.cairn.pd.config;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import dev.cairn.base.config.ByteSize;
 import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.config.Default;
@@ -60,9 +62,9 @@ public record ScheduleConfig(
   public static final ScheduleConfig DEFAULT = ConfigRecords.defaults(ScheduleConfig.class);
 
   public ScheduleConfig {
-    require(maxStoreDownTime.isPositive(), "max-store-down-time must be positive");
-    require(maxMergeRegionKeys >= 0, "max-merge-region-keys must not be negative");
-    require(!splitMergeInterval.isNegative(), "split-merge-interval must not be negative");
+    checkArgument(maxStoreDownTime.isPositive(), "max-store-down-time must be positive");
+    checkArgument(maxMergeRegionKeys >= 0, "max-merge-region-keys must not be negative");
+    checkArgument(!splitMergeInterval.isNegative(), "split-merge-interval must not be negative");
     requireNonNegative("merge-schedule-limit", mergeScheduleLimit);
     requireNonNegative("leader-schedule-limit", leaderScheduleLimit);
     requireNonNegative("region-schedule-limit", regionScheduleLimit);
@@ -70,11 +72,11 @@ public record ScheduleConfig(
     requireNonNegative("hot-region-schedule-limit", hotRegionScheduleLimit);
     requireNonNegative("hot-region-cache-hits-threshold", hotRegionCacheHitsThreshold);
     requireNonNegative("max-snapshot-count", maxSnapshotCount);
-    require(
+    checkArgument(
         lowSpaceRatio > 0 && lowSpaceRatio <= 1,
         "low-space-ratio must be greater than 0 and at most 1");
-    require(tolerantSizeRatio >= 0, "tolerant-size-ratio must not be negative");
-    require(!gcLifeTime.isNegative(), "gc-life-time must not be negative");
+    checkArgument(tolerantSizeRatio >= 0, "tolerant-size-ratio must not be negative");
+    checkArgument(!gcLifeTime.isNegative(), "gc-life-time must not be negative");
   }
 
   /// The measure by which leaders are balanced.
@@ -86,12 +88,6 @@ public record ScheduleConfig(
   }
 
   private static void requireNonNegative(String name, int limit) {
-    require(limit >= 0, name + " must not be negative");
-  }
-
-  private static void require(boolean condition, String message) {
-    if (!condition) {
-      throw new IllegalArgumentException(message);
-    }
+    checkArgument(limit >= 0, name + " must not be negative");
   }
 }

@@ -1,5 +1,6 @@
 package dev.cairn.pd.api.admission;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.cairn.base.env.Clock;
@@ -82,9 +83,7 @@ public final class MethodLimitRegistry {
 
   /// Sets a method's limit. Durable on return.
   public synchronized void setLimit(String method, MethodLimit limit) {
-    if (!hasMethod(method)) {
-      throw new IllegalArgumentException("unknown method '" + method + "'");
-    }
+    checkArgument(hasMethod(method), "unknown method '%s'", method);
     var next = new TreeMap<>(limiters);
     var batch = new MetaBatch();
     var key = MetaKeys.setting(GROUP, METHOD_PREFIX + method);

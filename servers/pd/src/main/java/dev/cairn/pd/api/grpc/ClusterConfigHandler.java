@@ -8,17 +8,8 @@ import kvproto.pdpb.PutClusterConfigRequest;
 import kvproto.pdpb.PutClusterConfigResponse;
 
 /// Handles `GetClusterConfig` and `PutClusterConfig`.
-final class ClusterConfigHandler {
-  private final RpcDispatcher dispatcher;
-  private final PlacementDriver driver;
-  private final Membership membership;
-
-  ClusterConfigHandler(RpcDispatcher dispatcher, PlacementDriver driver, Membership membership) {
-    this.dispatcher = dispatcher;
-    this.driver = driver;
-    this.membership = membership;
-  }
-
+record ClusterConfigHandler(
+    RpcDispatcher dispatcher, PlacementDriver driver, Membership membership) {
   GetClusterConfigResponse getConfig() {
     return GetClusterConfigResponse.newBuilder()
         .setHeader(dispatcher.bootstrapCheckedHeader())

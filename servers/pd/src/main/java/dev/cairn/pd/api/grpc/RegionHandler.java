@@ -32,20 +32,10 @@ import kvproto.pdpb.SplitID;
 import org.jspecify.annotations.Nullable;
 
 /// Handles the Region lookup, scan, split id and operator RPCs.
-final class RegionHandler {
+record RegionHandler(
+    RpcDispatcher dispatcher, PlacementDriver driver, List<HeartbeatListener> listeners) {
   /// The objects of one Region in a response. They share the keys with PD's own.
   private static final int REGION_MESSAGE_BYTES = 512;
-
-  private final RpcDispatcher dispatcher;
-  private final PlacementDriver driver;
-  private final List<HeartbeatListener> listeners;
-
-  RegionHandler(
-      RpcDispatcher dispatcher, PlacementDriver driver, List<HeartbeatListener> listeners) {
-    this.listeners = listeners;
-    this.dispatcher = dispatcher;
-    this.driver = driver;
-  }
 
   GetRegionResponse get(GetRegionRequest request) {
     return toResponse(

@@ -39,30 +39,14 @@ import kvproto.pdpb.StoreHeartbeatResponse;
 import kvproto.pdpb.StoreStats;
 
 /// Handles the bootstrap, id allocation and store RPCs.
-final class StoreHandler {
+record StoreHandler(
+    RpcDispatcher dispatcher,
+    PlacementDriver driver,
+    IdAllocator ids,
+    String version,
+    FormatCoordinator formats,
+    List<HeartbeatListener> listeners) {
   private static final int IDS_MAX = 100_000;
-
-  private final RpcDispatcher dispatcher;
-  private final PlacementDriver driver;
-  private final IdAllocator ids;
-  private final String version;
-  private final FormatCoordinator formats;
-  private final List<HeartbeatListener> listeners;
-
-  StoreHandler(
-      RpcDispatcher dispatcher,
-      PlacementDriver driver,
-      IdAllocator ids,
-      String version,
-      FormatCoordinator formats,
-      List<HeartbeatListener> listeners) {
-    this.listeners = listeners;
-    this.dispatcher = dispatcher;
-    this.driver = driver;
-    this.ids = ids;
-    this.version = version;
-    this.formats = formats;
-  }
 
   BootstrapResponse bootstrap(BootstrapRequest request) {
     var outcome =

@@ -1,5 +1,7 @@
 package dev.cairn.pd.api.http;
 
+import static dev.cairn.pd.api.http.HttpApi.pathParam;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.linecorp.armeria.common.HttpStatus;
@@ -11,20 +13,14 @@ import java.time.Duration;
 import java.util.Arrays;
 
 /// Routes that pause checkers. Thread-safe.
-final class CheckerRoutes {
-  private final PlacementDriver driver;
-
-  CheckerRoutes(PlacementDriver driver) {
-    this.driver = driver;
-  }
-
+record CheckerRoutes(PlacementDriver driver) {
   void register(JsonRouter router) {
     router.get("/checker/{name}", this::status);
     router.post("/checker/{name}", this::pause);
   }
 
   private JsonResponse status(ServiceRequestContext context) {
-    var type = CheckerType.of(name(context));
+    var type = CheckerType.of(pathParam(context, "name"));
     if (type == null) {
       return notFound(context);
     }
@@ -38,7 +34,7 @@ final class CheckerRoutes {
       throw new IllegalArgumentException(
           "delay must be a whole number of seconds; 0 resumes the checker");
     }
-    var type = CheckerType.of(name(context));
+    var type = CheckerType.of(pathParam(context, "name"));
     if (type == null) {
       return notFound(context);
     }
@@ -51,15 +47,11 @@ final class CheckerRoutes {
     return HttpApi.ok(action + " the checker successfully.");
   }
 
-  private static String name(ServiceRequestContext context) {
-    return String.valueOf(context.pathParam("name"));
-  }
-
   /// The status is upstream's.
   private static JsonResponse notFound(ServiceRequestContext context) {
     var known = Arrays.stream(CheckerType.values()).map(CheckerType::text).toList();
     return HttpApi.error(
         HttpStatus.INTERNAL_SERVER_ERROR,
-        "checker not found: " + name(context) + " is not one of " + known);
+        "checker not found: " + pathParam(context, "name") + " is not one of " + known);
   }
 }

@@ -9,15 +9,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Routes for the cluster's id, bootstrap status and min resolved ts. Thread-safe.
-final class ClusterRoutes {
-  private final PlacementDriver driver;
-  private final ApiJson apiJson;
-
-  ClusterRoutes(PlacementDriver driver, ApiJson apiJson) {
-    this.driver = driver;
-    this.apiJson = apiJson;
-  }
-
+record ClusterRoutes(PlacementDriver driver, ApiJson apiJson) {
   void register(JsonRouter router) {
     router.get("/cluster", _ -> cluster());
     router.get("/cluster/status", _ -> status());

@@ -1,5 +1,7 @@
 package dev.cairn.pd.api.http;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -26,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Routes for the settings that can be changed at runtime: `/config/schedule`, `/config/replicate`,
 /// `/config/label-property`, and `/config` for all of them. Thread-safe.
-final class ConfigRoutes {
+record ConfigRoutes(PlacementDriver driver, String clusterVersion) {
   private static final String REJECT_LEADER = "reject-leader";
   private static final String LOG_LEVEL = "log.level";
   private static final String UPDATED = "The config is updated.";
@@ -36,14 +38,6 @@ final class ConfigRoutes {
 
   /// The sections of the file that can be changed online.
   record Sections(ScheduleConfig schedule, ReplicationConfig replication) {}
-
-  private final PlacementDriver driver;
-  private final String clusterVersion;
-
-  ConfigRoutes(PlacementDriver driver, String clusterVersion) {
-    this.driver = driver;
-    this.clusterVersion = clusterVersion;
-  }
 
   void register(JsonRouter router) {
     router.get("/config", _ -> HttpApi.ok(all()));
@@ -92,7 +86,8 @@ final class ConfigRoutes {
     if (isReplaced) {
       throw new IllegalArgumentException(
           key
-              + " would have no effect: the placement rule pd/default is changed, removed or overridden; change the rules with `cairn ctl rule`");
+              + " would have no effect: the placement rule pd/default is changed, removed or"
+              + " overridden; change the rules with `cairn ctl rule`");
     }
   }
 
@@ -101,9 +96,7 @@ final class ConfigRoutes {
     if (HttpApi.ttl(context) != null) {
       throw new IllegalArgumentException(LOG_LEVEL + " cannot be set for a limited time");
     }
-    if (body.size() > 1) {
-      throw new IllegalArgumentException(LOG_LEVEL + " must be set in a request of its own");
-    }
+    checkArgument(body.size() <= 1, "%s must be set in a request of its own", LOG_LEVEL);
     ProcessLog.current().setLevel(LogLevels.normalize(body.path(LOG_LEVEL).asText()));
     return HttpApi.ok(UPDATED);
   }
@@ -166,9 +159,7 @@ final class ConfigRoutes {
   /// ```
   private JsonResponse updateLabelProperty(JsonNode body) {
     var type = body.path("type").asText();
-    if (!type.equals(REJECT_LEADER)) {
-      throw new IllegalArgumentException("unknown type '" + type + "'; must be " + REJECT_LEADER);
-    }
+    checkArgument(type.equals(REJECT_LEADER), "unknown type '%s'; must be %s", type, REJECT_LEADER);
     var label = body.path("label-key").asText() + "=" + body.path("label-value").asText();
     var action = body.path("action").asText();
     driver.withCoordinator(scheduling -> {

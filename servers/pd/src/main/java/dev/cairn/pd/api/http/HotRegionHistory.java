@@ -8,7 +8,6 @@ import dev.cairn.pd.schedule.hot.HotRegion;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -44,7 +43,6 @@ final class HotRegionHistory {
   private record Sample(HotRegion hot, Peer peer, HotspotRoutes.FlowKind kind) {
     ObjectNode toJson() {
       var range = hot.region().region().range();
-      var hex = HexFormat.of().withUpperCase();
       return JsonNodeFactory.instance
           .objectNode()
           .put("update_time", hot.updatedMillis())
@@ -58,8 +56,8 @@ final class HotRegionHistory {
           .put("flow_bytes", kind.bytes(hot.rates()))
           .put("key_rate", kind.keys(hot.rates()))
           .put("query_rate", 0)
-          .put("start_key", hex.formatHex(range.start().bytes()))
-          .put("end_key", hex.formatHex(range.end().bytes()));
+          .put("start_key", ApiJson.hex(range.start()))
+          .put("end_key", ApiJson.hex(range.end()));
     }
   }
 

@@ -18,13 +18,7 @@ import java.util.Map;
 
 /// Routes for hot Regions and hot stores. A write counts for every peer; a read counts only for the
 /// leader, which reports it. Rates are per second. Thread-safe.
-final class HotspotRoutes {
-  private final PlacementDriver driver;
-
-  HotspotRoutes(PlacementDriver driver) {
-    this.driver = driver;
-  }
-
+record HotspotRoutes(PlacementDriver driver) {
   void register(JsonRouter router) {
     router.get("/hotspot/regions/write", ctx -> regions(ctx, FlowKind.WRITE));
     router.get("/hotspot/regions/read", ctx -> regions(ctx, FlowKind.READ));

@@ -234,6 +234,10 @@ public final class HttpApi {
     return BOOTSTRAP_REQUIRED_PREFIXES.stream().anyMatch(prefix -> path.startsWith(API + prefix));
   }
 
+  static String pathParam(ServiceRequestContext context, String name) {
+    return String.valueOf(context.pathParam(name));
+  }
+
   static long longPathParam(ServiceRequestContext context, String name) {
     var text = context.pathParam(name);
     try {

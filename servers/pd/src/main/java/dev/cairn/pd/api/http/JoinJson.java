@@ -8,7 +8,6 @@ import dev.cairn.base.format.FormatLevel;
 import dev.cairn.pd.metadata.member.Member;
 import dev.cairn.pd.metadata.raft.JoinState;
 import java.util.List;
-import java.util.stream.StreamSupport;
 
 /// The JSON request and response of a member join. Both ends are Cairn.
 final class JoinJson {
@@ -56,7 +55,8 @@ final class JoinJson {
   }
 
   private static List<Member> readMembers(JsonNode members) {
-    return StreamSupport.stream(members.spliterator(), false)
+    return members
+        .valueStream()
         .map(node ->
             new Member(
                     node.path("member_id").asLong(),
@@ -67,6 +67,6 @@ final class JoinJson {
   }
 
   static List<String> strings(JsonNode list) {
-    return StreamSupport.stream(list.spliterator(), false).map(JsonNode::asText).toList();
+    return list.valueStream().map(JsonNode::asText).toList();
   }
 }

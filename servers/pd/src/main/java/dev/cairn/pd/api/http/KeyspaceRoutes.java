@@ -1,5 +1,7 @@
 package dev.cairn.pd.api.http;
 
+import static dev.cairn.pd.api.http.HttpApi.pathParam;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.ServiceRequestContext;
@@ -43,16 +45,14 @@ record KeyspaceRoutes(KeyspaceManager keyspaces) {
             respond(() ->
                 keyspaces.create(
                     id(ctx), body.path("name").asText(), stringMap(body.path("config")))));
-    router.get("/keyspaces/{name}", ctx -> respond(() -> keyspaces.get(name(ctx))));
+    router.get("/keyspaces/{name}", ctx -> respond(() -> keyspaces.get(pathParam(ctx, "name"))));
     router.put("/keyspaces/{name}/state", this::updateState);
     router.patch(
         "/keyspaces/{name}/config",
         (ctx, body) ->
-            respond(() -> keyspaces.updateConfig(name(ctx), configChanges(body.path("config")))));
-  }
-
-  private static String name(ServiceRequestContext context) {
-    return String.valueOf(context.pathParam("name"));
+            respond(() ->
+                keyspaces.updateConfig(
+                    pathParam(ctx, "name"), configChanges(body.path("config")))));
   }
 
   static int id(ServiceRequestContext context) {
@@ -88,7 +88,8 @@ record KeyspaceRoutes(KeyspaceManager keyspaces) {
     }
     return respond(() ->
         keyspaces.updateState(
-            keyspaces.get(name(context)).getId(), KeyspaceState.forNumber(state.getNumber())));
+            keyspaces.get(pathParam(context, "name")).getId(),
+            KeyspaceState.forNumber(state.getNumber())));
   }
 
   private static Map<String, String> stringMap(JsonNode object) {

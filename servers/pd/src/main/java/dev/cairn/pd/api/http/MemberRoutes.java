@@ -1,5 +1,8 @@
 package dev.cairn.pd.api.http;
 
+import static com.google.common.base.Preconditions.checkArgument;
+import static dev.cairn.pd.api.http.HttpApi.pathParam;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.ServiceRequestContext;
@@ -46,10 +49,6 @@ record MemberRoutes(
     };
   }
 
-  private static String name(ServiceRequestContext context) {
-    return String.valueOf(context.pathParam("name"));
-  }
-
   /// Called by `cairn pd --join`.
   private JsonResponse join(JsonNode body) {
     var peerUrls = JoinJson.strings(body.path("peer-urls"));
@@ -65,10 +64,8 @@ record MemberRoutes(
 
   private JsonResponse setLeaderPriority(ServiceRequestContext context, JsonNode body) {
     var priority = body.path("leader-priority");
-    if (!priority.isInt()) {
-      throw new IllegalArgumentException("leader-priority must be an integer");
-    }
-    membershipService.setLeaderPriority(name(context), priority.asInt());
+    checkArgument(priority.isInt(), "leader-priority must be an integer");
+    membershipService.setLeaderPriority(pathParam(context, "name"), priority.asInt());
     return HttpApi.ok("success");
   }
 
@@ -85,12 +82,12 @@ record MemberRoutes(
       labels.put(label.getKey(), label.getValue().asText());
     }
     labels.values().removeIf(String::isEmpty);
-    membershipService.setLabels(name(context), labels);
+    membershipService.setLabels(pathParam(context, "name"), labels);
     return HttpApi.ok("The member's labels are updated.");
   }
 
   private JsonResponse removeByName(ServiceRequestContext context, JsonNode unusedBody) {
-    var removed = membershipService.remove(membershipService.find(name(context)).id());
+    var removed = membershipService.remove(membershipService.find(pathParam(context, "name")).id());
     return HttpApi.ok("removed, pd: " + removed.name());
   }
 
@@ -106,7 +103,7 @@ record MemberRoutes(
   }
 
   private JsonResponse transfer(ServiceRequestContext context, JsonNode unusedBody) {
-    membershipService.transferTo(membershipService.find(name(context)));
+    membershipService.transferTo(membershipService.find(pathParam(context, "name")));
     return HttpApi.ok("The transfer command is submitted.");
   }
 }

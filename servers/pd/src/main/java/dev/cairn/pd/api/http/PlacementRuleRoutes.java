@@ -1,12 +1,14 @@
 package dev.cairn.pd.api.http;
 
+import static com.google.common.base.Preconditions.checkArgument;
+import static dev.cairn.pd.api.http.HttpApi.pathParam;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.server.ServiceRequestContext;
-import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 import dev.cairn.pd.schedule.driver.PlacementDriver;
@@ -19,7 +21,6 @@ import dev.cairn.pd.schedule.rule.RuleJson;
 import dev.cairn.pd.schedule.rule.RuleManager.Draft;
 import dev.cairn.pd.schedule.rule.RuleSet;
 import java.util.Collection;
-import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -27,15 +28,9 @@ import java.util.function.Function;
 
 /// Routes for placement rules: single rules, batches, and bundles (a group with all its rules). A
 /// rejected request changes nothing. Thread-safe.
-final class PlacementRuleRoutes {
+record PlacementRuleRoutes(PlacementDriver driver) {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
   private static final String TIDB_GROUP_PREFIX = "TiDB_";
-
-  private final PlacementDriver driver;
-
-  PlacementRuleRoutes(PlacementDriver driver) {
-    this.driver = driver;
-  }
 
   void register(JsonRouter router) {
     get(router, "/config/rules", _ -> rules(currentRules().rules()));
@@ -45,7 +40,7 @@ final class PlacementRuleRoutes {
     get(
         router,
         "/config/rules/key/{key}",
-        ctx -> rules(currentRules().rulesAt(key(pathParam(ctx, "key")))));
+        ctx -> rules(currentRules().rulesAt(QueryKeyDecoder.parseHex(pathParam(ctx, "key")))));
     get(router, "/config/rule/{group}/{id}", this::rule);
     get(router, "/config/rule_groups", _ -> groups());
     get(router, "/config/rule_group/{id}", this::group);
@@ -163,9 +158,7 @@ final class PlacementRuleRoutes {
   }
 
   private static void replaceAll(Draft draft, JsonNode json) {
-    if (!json.isArray()) {
-      throw new IllegalArgumentException("the body must be a list of rules");
-    }
+    checkArgument(json.isArray(), "the body must be a list of rules");
     draft.rules().forEach(rule -> draft.remove(rule.id()));
     json.forEach(rule -> draft.put(RuleJson.toRule(rule)));
   }
@@ -287,17 +280,5 @@ final class PlacementRuleRoutes {
 
   private ObjectNode bundle(String name) {
     return RuleBundle.of(currentRules(), name).toJson();
-  }
-
-  private static String pathParam(ServiceRequestContext context, String name) {
-    return String.valueOf(context.pathParam(name));
-  }
-
-  private static Key key(String hex) {
-    try {
-      return Key.of(HexFormat.of().parseHex(hex));
-    } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("key should be in hex format, not '" + hex + "'", e);
-    }
   }
 }

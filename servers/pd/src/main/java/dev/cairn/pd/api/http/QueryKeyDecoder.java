@@ -44,10 +44,10 @@ final class QueryKeyDecoder {
   /// Decodes a raw, still escaped value.
   Key decode(String text) {
     byte[] decoded = Percent.decode(text.replace("+", "%20"));
-    if (!hex) {
-      return Key.of(decoded);
-    }
-    var digits = new String(decoded, StandardCharsets.UTF_8);
+    return hex ? parseHex(new String(decoded, StandardCharsets.UTF_8)) : Key.of(decoded);
+  }
+
+  static Key parseHex(String digits) {
     try {
       return Key.of(HexFormat.of().parseHex(digits));
     } catch (IllegalArgumentException e) {

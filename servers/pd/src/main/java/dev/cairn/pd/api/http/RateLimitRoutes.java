@@ -1,5 +1,7 @@
 package dev.cairn.pd.api.http;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -9,15 +11,9 @@ import dev.cairn.pd.api.http.HttpApi.JsonResponse;
 
 /// Routes for per-method gRPC rate limits. Upstream's audit log and HTTP rate limits are not
 /// supported and are reported as disabled. Thread-safe.
-final class RateLimitRoutes {
+record RateLimitRoutes(MethodLimitRegistry limits) {
   private static final String CONFIG = "/service-middleware/config";
   private static final String ENABLE = "enable-grpc-rate-limit";
-
-  private final MethodLimitRegistry limits;
-
-  RateLimitRoutes(MethodLimitRegistry limits) {
-    this.limits = limits;
-  }
 
   void register(JsonRouter router) {
     router.get(CONFIG, _ -> HttpApi.ok(config()));
@@ -68,12 +64,8 @@ final class RateLimitRoutes {
   /// Updates the fields of a limit that the body contains and keeps the others.
   private JsonResponse updateLimit(JsonNode body) {
     var method = body.path("label").asText();
-    if (method.isEmpty()) {
-      throw new IllegalArgumentException("The label is empty.");
-    }
-    if (!limits.hasMethod(method)) {
-      throw new IllegalArgumentException("There is no label matched.");
-    }
+    checkArgument(!method.isEmpty(), "The label is empty.");
+    checkArgument(limits.hasMethod(method), "There is no label matched.");
     var qps = body.path("qps");
     var concurrency = body.path("concurrency");
     if (!qps.isNumber() && !concurrency.isNumber()) {

@@ -33,15 +33,9 @@ import java.util.function.Function;
 /// ```
 ///
 /// Thread-safe.
-final class RegionLabelRoutes {
+record RegionLabelRoutes(PlacementDriver driver) {
   private static final String RULES = "/config/region-label/rules";
   private static final String RULE = "/config/region-label/rule";
-
-  private final PlacementDriver driver;
-
-  RegionLabelRoutes(PlacementDriver driver) {
-    this.driver = driver;
-  }
 
   void register(JsonRouter router) {
     router.get(RULES, _ -> rules());
@@ -58,8 +52,7 @@ final class RegionLabelRoutes {
             regionLabels(
                 ctx,
                 labels ->
-                    TextNode.valueOf(
-                        labels.getOrDefault(String.valueOf(ctx.pathParam("key")), ""))));
+                    TextNode.valueOf(labels.getOrDefault(HttpApi.pathParam(ctx, "key"), ""))));
   }
 
   private <T> T withLabels(Function<RegionLabeler, T> work) {

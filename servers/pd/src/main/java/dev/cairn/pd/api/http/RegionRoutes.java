@@ -23,21 +23,11 @@ import org.jspecify.annotations.Nullable;
 
 /// Routes that look up Regions by id, key, range, store or keyspace, list unhealthy ones
 /// ([RegionHealthClassifier]) or the top ones by a statistic, and report totals. Thread-safe.
-final class RegionRoutes {
+record RegionRoutes(PlacementDriver driver, KeyspaceManager keyspaces, ApiJson apiJson) {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
   private static final String BY_KEY = "/region/key/";
   private static final int LIMIT_DEFAULT = 16;
   private static final int LIMIT_MAX = 10_240;
-
-  private final PlacementDriver driver;
-  private final KeyspaceManager keyspaces;
-  private final ApiJson apiJson;
-
-  RegionRoutes(PlacementDriver driver, KeyspaceManager keyspaces, ApiJson apiJson) {
-    this.driver = driver;
-    this.keyspaces = keyspaces;
-    this.apiJson = apiJson;
-  }
 
   void register(JsonRouter router) {
     router.get("/region/id/{id}", this::byId);

@@ -64,7 +64,7 @@ record SchedulerStatusRoutes(PlacementDriver driver, Clock clock) {
   }
 
   private JsonResponse describe(ServiceRequestContext context) {
-    var name = String.valueOf(context.pathParam("name"));
+    var name = HttpApi.pathParam(context, "name");
     var _ = SchedulerType.of(name);
     var activity =
         driver.withCoordinator(scheduling ->

@@ -1,5 +1,7 @@
 package dev.cairn.pd.api.http;
 
+import static dev.cairn.pd.api.http.HttpApi.pathParam;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -23,16 +25,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Routes for operators and schedulers. Thread-safe.
-final class SchedulingRoutes {
+record SchedulingRoutes(PlacementDriver driver, Consumer<List<ScheduleCommand>> commandSender) {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
-
-  private final PlacementDriver driver;
-  private final Consumer<List<ScheduleCommand>> commandSender;
-
-  SchedulingRoutes(PlacementDriver driver, Consumer<List<ScheduleCommand>> commandSender) {
-    this.driver = driver;
-    this.commandSender = commandSender;
-  }
 
   void register(JsonRouter router) {
     router.get("/operators", this::operators);
@@ -52,7 +46,8 @@ final class SchedulingRoutes {
     router.get(settings + "/list", this::settings);
     router.post(settings + "/config", this::updateSettings);
     router.delete(
-        settings + "/delete/{id}", ctx -> removeStore(name(ctx), HttpApi.longPathParam(ctx, "id")));
+        settings + "/delete/{id}",
+        ctx -> removeStore(pathParam(ctx, "name"), HttpApi.longPathParam(ctx, "id")));
   }
 
   /// The running operators, filtered by the `kind` parameters if there are any.
@@ -173,7 +168,7 @@ final class SchedulingRoutes {
 
   /// For a per-store scheduler, a name that ends in a store id removes only that store.
   private JsonResponse removeScheduler(ServiceRequestContext context) {
-    var name = name(context);
+    var name = pathParam(context, "name");
     int dash = name.lastIndexOf('-');
     var store = name.substring(dash + 1);
     if (dash > 0 && store.matches("[0-9]{1,18}")) {
@@ -199,7 +194,7 @@ final class SchedulingRoutes {
       throw new IllegalArgumentException(
           "delay must be a number of seconds; 0 resumes the scheduler");
     }
-    var name = name(context);
+    var name = pathParam(context, "name");
     var duration = Duration.ofSeconds(delay.asLong());
     return driver.withCoordinator(scheduling -> scheduling.schedulers().pause(name, duration))
         ? HttpApi.ok("Pause or resume the scheduler successfully.")
@@ -207,7 +202,7 @@ final class SchedulingRoutes {
   }
 
   private JsonResponse settings(ServiceRequestContext context) {
-    var name = name(context);
+    var name = pathParam(context, "name");
     var settings = settings(name);
     return settings == null
         ? notFound(name)
@@ -223,7 +218,7 @@ final class SchedulingRoutes {
   }
 
   private JsonResponse updateSettings(ServiceRequestContext context, JsonNode body) {
-    var name = name(context);
+    var name = pathParam(context, "name");
     var settings = settings(name);
     if (settings == null) {
       return notFound(name);
@@ -247,10 +242,6 @@ final class SchedulingRoutes {
                 .formatted(change.getKey(), scheduler, String.join(", ", known)));
       }
     }
-  }
-
-  private static String name(ServiceRequestContext context) {
-    return String.valueOf(context.pathParam("name"));
   }
 
   private static JsonResponse notFound(String scheduler) {

@@ -1,5 +1,6 @@
 package dev.cairn.pd.api.http;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static dev.cairn.pd.api.http.HttpApi.API;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -48,17 +49,7 @@ import java.util.stream.Collectors;
 /// ```
 ///
 /// With `?ttlSecond=`, a limit is temporary. Thread-safe.
-final class StoreRoutes {
-  private final HttpApi http;
-  private final PlacementDriver driver;
-  private final ApiJson apiJson;
-
-  StoreRoutes(HttpApi http, PlacementDriver driver, ApiJson apiJson) {
-    this.http = http;
-    this.driver = driver;
-    this.apiJson = apiJson;
-  }
-
+record StoreRoutes(HttpApi http, PlacementDriver driver, ApiJson apiJson) {
   void register(ServerBuilder server) {
     http.addReadRoute(server, API + "/stores", this::stores);
     http.addReadRoute(server, API + "/stores/check", this::storesByName);
@@ -272,9 +263,7 @@ final class StoreRoutes {
     var labels = limit.path("labels");
     var ttl = HttpApi.ttl(context);
     if (ttl != null) {
-      if (!labels.isEmpty()) {
-        throw new IllegalArgumentException("labels cannot be combined with ttlSecond");
-      }
+      checkArgument(labels.isEmpty(), "labels cannot be combined with ttlSecond");
       setTemporaryLimit(StoreLimiter.ALL, types, rate, ttl);
     } else if (labels.isEmpty()) {
       driver.withCluster(cluster -> {
@@ -327,17 +316,13 @@ final class StoreRoutes {
     if (value.isMissingNode()) {
       throw new IllegalArgumentException(missingMessage);
     }
-    if (!value.isNumber()) {
-      throw new IllegalArgumentException(name + " must be a number, not " + value);
-    }
+    checkArgument(value.isNumber(), "%s must be a number, not %s", name, value);
     return value.asDouble();
   }
 
   private static double rate(JsonNode body) {
     double rate = number(body, "rate", "rate unset");
-    if (!(rate > 0)) {
-      throw new IllegalArgumentException("invalid rate which should be larger than 0");
-    }
+    checkArgument(rate > 0, "invalid rate which should be larger than 0");
     return rate;
   }
 

@@ -8,13 +8,7 @@ import dev.cairn.pd.service.tso.TsoAllocator;
 /// `POST /admin/reset-ts` with `{"tso": "…"}`, which restore tools send so that later timestamps
 /// exceed those in the backup. With `"force-use-larger": true` it may be more than a day ahead.
 /// Thread-safe.
-final class TimestampRoutes {
-  private final TsoAllocator oracle;
-
-  TimestampRoutes(TsoAllocator oracle) {
-    this.oracle = oracle;
-  }
-
+record TimestampRoutes(TsoAllocator oracle) {
   void register(JsonRouter router) {
     router.post("/admin/reset-ts", (_, body) -> resetTs(body));
   }

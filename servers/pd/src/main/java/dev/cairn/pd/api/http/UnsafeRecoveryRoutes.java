@@ -1,5 +1,7 @@
 package dev.cairn.pd.api.http;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -28,17 +30,9 @@ import java.util.TreeSet;
 /// ```
 ///
 /// Thread-safe.
-final class UnsafeRecoveryRoutes {
+record UnsafeRecoveryRoutes(PlacementDriver driver, ApiJson apiJson) {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
   private static final String UNSAFE = "/admin/unsafe/remove-failed-stores";
-
-  private final PlacementDriver driver;
-  private final ApiJson apiJson;
-
-  UnsafeRecoveryRoutes(PlacementDriver driver, ApiJson apiJson) {
-    this.driver = driver;
-    this.apiJson = apiJson;
-  }
 
   void register(JsonRouter router) {
     router.get(
@@ -58,9 +52,7 @@ final class UnsafeRecoveryRoutes {
     }
     var stores = new TreeSet<Long>();
     for (var item : text.split(",", -1)) {
-      if (!item.matches("[0-9]{1,18}")) {
-        throw new IllegalArgumentException("stores must be ids like 4,5, not '" + text + "'");
-      }
+      checkArgument(item.matches("[0-9]{1,18}"), "stores must be ids like 4,5, not '%s'", text);
       stores.add(Long.parseLong(item));
     }
     return driver.withUnsafeRecovery(recovery -> {
@@ -77,9 +69,7 @@ final class UnsafeRecoveryRoutes {
     }
     var stores = new TreeSet<Long>();
     for (var item : body.path("stores")) {
-      if (!item.canConvertToLong()) {
-        throw new IllegalArgumentException("stores must be ids like [4, 5], not " + item);
-      }
+      checkArgument(item.canConvertToLong(), "stores must be ids like [4, 5], not %s", item);
       stores.add(item.asLong());
     }
     driver.withUnsafeRecovery(recovery -> {

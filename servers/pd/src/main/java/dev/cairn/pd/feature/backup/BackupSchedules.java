@@ -1,5 +1,7 @@
 package dev.cairn.pd.feature.backup;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.env.Clock;
@@ -135,22 +137,22 @@ public final class BackupSchedules {
   }
 
   private void validate(BackupScheduleInfo wanted) {
-    check(!wanted.getStorageUrl().isEmpty(), "a schedule needs a storage URL");
-    check(
+    checkArgument(!wanted.getStorageUrl().isEmpty(), "a schedule needs a storage URL");
+    checkArgument(
         wanted.getStorageUrl().length() + wanted.getKeyFile().length() <= TEXT_LENGTH_MAX,
         "the storage URL and key file path are longer than " + TEXT_LENGTH_MAX + " characters");
-    check(
+    checkArgument(
         wanted.getIntervalMs() >= PERIOD_MILLIS_MIN
             && wanted.getRetentionMs() >= wanted.getIntervalMs()
             && wanted.getRetentionMs() <= PERIOD_MILLIS_MAX,
         "the interval must be at least 1s, and the retention at least the interval");
-    check(wanted.getRateLimit() >= 0, "the rate limit is too high");
-    check(
+    checkArgument(wanted.getRateLimit() >= 0, "the rate limit is too high");
+    checkArgument(
         Set.of("command", "topology").contains(wanted.getSetBy()),
         "a schedule must be set by a command or a topology");
     var task = logTasks.task().orElse(null);
     if (task != null && !status().ownsLog()) {
-      check(
+      checkArgument(
           task.getKeyFile().equals(wanted.getKeyFile()),
           "the log backup task '%s' has another key file, so no restore could combine it with the scheduled backups; use its key file, or run `cairn log stop`"
               .formatted(task.getName()));
@@ -197,7 +199,7 @@ public final class BackupSchedules {
 
   /// Makes a full backup due at once.
   synchronized void requestBackup() {
-    check(
+    checkArgument(
         stored.record().hasSchedule(),
         "the cluster has no backup schedule; set one with `cairn backup schedule set`");
     save(stored.record().toBuilder().setRequestedTs(timestamps.getAsLong()).clearRetryTs());
@@ -394,11 +396,5 @@ public final class BackupSchedules {
             ? batch.put(MetaKeys.BACKUP_SCHEDULE_URL, url.getBytes(StandardCharsets.UTF_8))
             : batch.delete(MetaKeys.BACKUP_SCHEDULE_URL));
     stored = new Stored(record, url);
-  }
-
-  private static void check(boolean condition, String problem) {
-    if (!condition) {
-      throw new IllegalArgumentException(problem);
-    }
   }
 }

@@ -1,5 +1,7 @@
 package dev.cairn.pd.feature.history;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Clock;
@@ -80,9 +82,7 @@ public final class BreakStore {
   /// Takes a store's report. Durable on return.
   public synchronized void report(HistoryBreak change, Stage stage) {
     long id = change.id();
-    if (id == COLLECTED_ID) {
-      throw new IllegalArgumentException("a break needs an id");
-    }
+    checkArgument(id != COLLECTED_ID, "a break needs an id");
     var known = byId.get(id);
     if (cancelled.contains(id)
         || (known != null && !known.isOpen() && known.ending() != Ending.TIMED_OUT)) {
@@ -109,9 +109,7 @@ public final class BreakStore {
 
   /// Records that the timestamps up to now may be those of another cluster. Durable on return.
   synchronized void startHistory(Cause cause, KeyRange range) {
-    if (!cause.startsHistory()) {
-      throw new IllegalArgumentException("the cause must be CUT_OVER or RESTORE, not " + cause);
-    }
+    checkArgument(cause.startsHistory(), "the cause must be CUT_OVER or RESTORE, not %s", cause);
     end(List.of(newBreak(cause, range)), Ending.REPORTED);
   }
 

@@ -361,7 +361,8 @@ public final class MetaKeys {
     return prefixRange("config/" + group);
   }
 
-  private static KeyRange prefixRange(String prefix) {
+  /// The keys that start with `prefix` and a slash.
+  public static KeyRange prefixRange(String prefix) {
     return new KeyRange(Key.of(prefix + "/"), Key.of(prefix + "0"));
   }
 }

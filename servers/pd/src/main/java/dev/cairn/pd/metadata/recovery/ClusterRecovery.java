@@ -1,5 +1,7 @@
 package dev.cairn.pd.metadata.recovery;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import dev.cairn.base.env.Clock;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
@@ -100,9 +102,7 @@ public final class ClusterRecovery {
     request.keyspaceNames().values().forEach(KeyspaceManager::checkName);
     checkPhase(request);
     if (amended.fromOldMember()) {
-      if (file.length > 0) {
-        throw new IllegalArgumentException("--from-file needs an empty PD, not an old member");
-      }
+      checkArgument(file.length == 0, "--from-file needs an empty PD, not an old member");
       checkCluster(amended, "PD", clusterId());
     } else {
       var saved = file.length > 0 ? MetadataFile.decode(file, "the file") : records.file();
@@ -159,9 +159,7 @@ public final class ClusterRecovery {
 
   /// Answers a store that PD does not serve, and takes its survey.
   public synchronized PollReply poll(Poll poll) {
-    if (poll.cluster() <= 0 || poll.store() <= 0) {
-      throw new IllegalArgumentException("cluster and store must be positive");
-    }
+    checkArgument(poll.cluster() > 0 && poll.store() > 0, "cluster and store must be positive");
     if (isCollecting()) {
       if (collector.addContact(poll.cluster(), poll.store())) {
         assessment = null;

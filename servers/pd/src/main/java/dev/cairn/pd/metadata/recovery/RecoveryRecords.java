@@ -7,6 +7,7 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.net.recovery.RecoveryApi;
 import dev.cairn.net.recovery.RecoveryRequest;
 import dev.cairn.pd.metadata.kv.MetaBatch;
+import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.kv.MetaNumberCodec;
 import dev.cairn.pd.metadata.kv.MetaStore;
 import java.io.ByteArrayOutputStream;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// ```
 record RecoveryRecords(MetaStore meta) {
   private static final String PARTS = "recovery/work/part";
-  private static final KeyRange WORK = under("recovery/work");
+  private static final KeyRange WORK = MetaKeys.prefixRange("recovery/work");
   private static final Key REQUEST = Key.of("recovery/work/request");
   private static final Key FILE = Key.of("recovery/work/file");
   private static final Key FINDINGS = Key.of("recovery/findings");
@@ -47,7 +48,7 @@ record RecoveryRecords(MetaStore meta) {
       return MetadataFile.NONE;
     }
     var bytes = new ByteArrayOutputStream();
-    meta.range(under(upload(upload)), Integer.MAX_VALUE)
+    meta.range(MetaKeys.prefixRange(upload(upload)), Integer.MAX_VALUE)
         .forEach(part -> bytes.writeBytes(part.value()));
     return MetadataFile.decode(bytes.toByteArray(), "the uploaded file");
   }
@@ -59,7 +60,8 @@ record RecoveryRecords(MetaStore meta) {
       long upload = MetaNumberCodec.read(meta, FILE, 0) + 1;
       var out = new BatchWriter(meta);
       // An interrupted upload may have left parts.
-      meta.range(under(upload(upload)), Integer.MAX_VALUE).forEach(part -> out.delete(part.key()));
+      meta.range(MetaKeys.prefixRange(upload(upload)), Integer.MAX_VALUE)
+          .forEach(part -> out.delete(part.key()));
       for (int from = 0; from < file.length; from += BatchWriter.BATCH_BYTES) {
         out.put(
             Key.of(upload(upload) + "/" + HexFormat.of().toHexDigits(from)),
@@ -93,9 +95,5 @@ record RecoveryRecords(MetaStore meta) {
 
   private static String upload(long number) {
     return PARTS + "/" + number;
-  }
-
-  private static KeyRange under(String prefix) {
-    return new KeyRange(Key.of(prefix + "/"), Key.of(prefix + "0"));
   }
 }

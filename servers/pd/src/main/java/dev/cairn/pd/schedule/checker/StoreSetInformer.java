@@ -20,14 +20,10 @@ public interface StoreSetInformer {
   int leaderCount(long store);
 
   /// Whether moving the replica between these stores keeps the placement at least as good.
-  default boolean mayMove(RegionInfo region, long from, long to) {
-    return true;
-  }
+  boolean mayMove(RegionInfo region, long from, long to);
 
   /// Whether the Region's leader may be transferred to the store.
-  default boolean mayLead(RegionInfo region, long store) {
-    return true;
-  }
+  boolean mayLead(RegionInfo region, long store);
 
   /// Whether the store has a slow disk while some other store reports healthy ones.
   default boolean isSlow(long id) {
@@ -41,9 +37,7 @@ public interface StoreSetInformer {
 
   /// Whether the store fails its health checks, or has done so repeatedly. It gets a leader that
   /// must move only if no other store can take it.
-  default boolean isUnreliable(long id) {
-    return false;
-  }
+  boolean isUnreliable(long id);
 
   /// Whether the store has stopped sending heartbeats but is not yet Down.
   default boolean isDisconnected(long id) {

@@ -11,15 +11,7 @@ import java.util.List;
 
 /// Builds operators from [AdminOperatorRequest]es. An impossible request throws
 /// [IllegalArgumentException]. Quorum safety is checked at each step, as for any operator.
-final class AdminOperatorFactory {
-  private final StoresInfo stores;
-  private final IdAllocator ids;
-
-  AdminOperatorFactory(StoresInfo stores, IdAllocator ids) {
-    this.stores = stores;
-    this.ids = ids;
-  }
-
+record AdminOperatorFactory(StoresInfo stores, IdAllocator ids) {
   /// The operator for any request except a merge.
   Operator create(RegionInfo region, AdminOperatorRequest request) {
     return switch (request) {

@@ -6,13 +6,7 @@ import java.util.ArrayList;
 
 /// Corrects a Region's last report for the stores that have become unreachable since. Used under
 /// the lock of [PlacementDriver].
-final class RegionLiveness {
-  private final RaftCluster cluster;
-
-  RegionLiveness(RaftCluster cluster) {
-    this.cluster = cluster;
-  }
-
+record RegionLiveness(RaftCluster cluster) {
   private boolean hasQuorum(RegionInfo info) {
     return info.region().hasQuorumWithout(cluster.stores()::isUnreachable);
   }

@@ -1,5 +1,7 @@
 package dev.cairn.pd.schedule.driver;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.metadata.kv.IdAllocator;
@@ -53,13 +55,9 @@ record RegionMovePlanner(RegionInfo region, SortedMap<Long, Role> roles, IdAlloc
   /// The store that is named as leader, or else a voter, preferably the current leader.
   private long chooseLeader() {
     var named = storesOf(Role.LEADER);
-    if (named.size() > 1) {
-      throw new IllegalArgumentException("only one peer can be the leader");
-    }
+    checkArgument(named.size() <= 1, "only one peer can be the leader");
     var candidates = named.isEmpty() ? storesOf(Role.VOTER) : named;
-    if (candidates.isEmpty()) {
-      throw new IllegalArgumentException("at least one peer must be a voter or the leader");
-    }
+    checkArgument(!candidates.isEmpty(), "at least one peer must be a voter or the leader");
     return candidates.stream().filter(this::isLedBy).findFirst().orElse(candidates.getFirst());
   }
 

@@ -13,18 +13,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// PD's side of the splits that stores make. Used under the lock of [PlacementDriver].
-final class RegionSplits {
+record RegionSplits(RaftCluster cluster, IdAllocator ids, SchedulingCoordinator coordinator) {
   private static final int SPLIT_MAX = 2048;
-
-  private final RaftCluster cluster;
-  private final IdAllocator ids;
-  private final SchedulingCoordinator coordinator;
-
-  RegionSplits(RaftCluster cluster, IdAllocator ids, SchedulingCoordinator coordinator) {
-    this.cluster = cluster;
-    this.ids = ids;
-    this.coordinator = coordinator;
-  }
 
   /// Allocates Region and peer ids for a split into `count` additional Regions.
   AskSplitResult askSplit(Region region, int count) {

@@ -219,16 +219,6 @@ sealed class SchedulerCluster implements SchedulerClusterView permits RangeClust
   }
 
   @Override
-  public double leaderWeight(StoreInfo store) {
-    return store.tuning().leaderWeight();
-  }
-
-  @Override
-  public double regionWeight(StoreInfo store) {
-    return store.tuning().regionWeight();
-  }
-
-  @Override
   public Map<Long, FlowRates> hotRates() {
     return coordinator.hotRates();
   }

@@ -1,5 +1,7 @@
 package dev.cairn.pd.schedule.label;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import dev.cairn.base.bytes.KeyRange;
 import java.time.Duration;
 import java.util.List;
@@ -13,15 +15,9 @@ public record LabelRule(String id, int index, List<Label> labels, List<KeyRange>
   public LabelRule {
     labels = List.copyOf(labels);
     ranges = List.copyOf(ranges);
-    if (id.isEmpty()) {
-      throw new IllegalArgumentException("empty rule id");
-    }
-    if (labels.isEmpty()) {
-      throw new IllegalArgumentException("rule " + id + " has no region labels");
-    }
-    if (ranges.isEmpty()) {
-      throw new IllegalArgumentException("rule " + id + " has no key ranges");
-    }
+    checkArgument(!id.isEmpty(), "empty rule id");
+    checkArgument(!labels.isEmpty(), "rule %s has no region labels", id);
+    checkArgument(!ranges.isEmpty(), "rule %s has no key ranges", id);
   }
 
   /// A Region label.
@@ -30,9 +26,7 @@ public record LabelRule(String id, int index, List<Label> labels, List<KeyRange>
   /// @param ttl zero means that the label never expires
   public record Label(String key, String value, long startMillis, Duration ttl) {
     public Label {
-      if (key.isEmpty() || value.isEmpty()) {
-        throw new IllegalArgumentException("a region label needs a key and a value");
-      }
+      checkArgument(!key.isEmpty() && !value.isEmpty(), "a region label needs a key and a value");
     }
 
     boolean isExpired(long nowMillis) {

@@ -57,13 +57,19 @@ public sealed interface OperatorStep {
   boolean isDone(RegionInfo region);
 
   /// How much the step has increased the Region's `conf_ver` so far.
-  int confVerChanged(RegionInfo region);
+  default int confVerChanged(RegionInfo region) {
+    return 0;
+  }
 
   /// How long the step may take.
-  Duration timeout();
+  default Duration timeout() {
+    return FAST_STEP_TIMEOUT;
+  }
 
   /// Why the step can never complete, or null if it still can.
-  @Nullable String cancelReason(RegionInfo region);
+  default @Nullable String cancelReason(RegionInfo region) {
+    return null;
+  }
 
   /// Merges the Region into an adjacent one.
   ///
@@ -109,18 +115,8 @@ public sealed interface OperatorStep {
     }
 
     @Override
-    public int confVerChanged(RegionInfo region) {
-      return 0;
-    }
-
-    @Override
     public Duration timeout() {
       return SLOW_STEP_TIMEOUT.multipliedBy(4);
-    }
-
-    @Override
-    public @Nullable String cancelReason(RegionInfo region) {
-      return null;
     }
 
     @Override
@@ -172,11 +168,6 @@ public sealed interface OperatorStep {
     @Override
     public int confVerChanged(RegionInfo region) {
       return isDone(region) ? 1 : 0;
-    }
-
-    @Override
-    public Duration timeout() {
-      return FAST_STEP_TIMEOUT;
     }
 
     @Override
@@ -246,16 +237,6 @@ public sealed interface OperatorStep {
     }
 
     @Override
-    public Duration timeout() {
-      return FAST_STEP_TIMEOUT;
-    }
-
-    @Override
-    public @Nullable String cancelReason(RegionInfo region) {
-      return null;
-    }
-
-    @Override
     public String toString() {
       return "remove peer " + peerId + " on store " + store;
     }
@@ -267,16 +248,6 @@ public sealed interface OperatorStep {
     public boolean isDone(RegionInfo region) {
       var leader = region.leader();
       return leader != null && leader.store() == store;
-    }
-
-    @Override
-    public int confVerChanged(RegionInfo region) {
-      return 0;
-    }
-
-    @Override
-    public Duration timeout() {
-      return FAST_STEP_TIMEOUT;
     }
 
     @Override
@@ -304,21 +275,6 @@ public sealed interface OperatorStep {
     @Override
     public boolean isDone(RegionInfo region) {
       return !region.region().range().equals(originalRange);
-    }
-
-    @Override
-    public int confVerChanged(RegionInfo region) {
-      return 0;
-    }
-
-    @Override
-    public Duration timeout() {
-      return FAST_STEP_TIMEOUT;
-    }
-
-    @Override
-    public @Nullable String cancelReason(RegionInfo region) {
-      return null;
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.cairn.pd.schedule.rule;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import java.util.ArrayList;
@@ -84,12 +86,8 @@ public final class RuleSet {
       leaders += rule.role() == PlacementRule.Role.LEADER ? 1 : 0;
     }
     var where = start.isEmpty() ? "the first keys" : "keys from " + start + " on";
-    if (voters == 0) {
-      throw new IllegalArgumentException(where + " would have no replica that can lead");
-    }
-    if (leaders > 1) {
-      throw new IllegalArgumentException(where + " would have " + leaders + " leaders");
-    }
+    checkArgument(voters != 0, "%s would have no replica that can lead", where);
+    checkArgument(leaders <= 1, "%s would have %s leaders", where, leaders);
   }
 
   /// All rules, in the order in which they are applied.

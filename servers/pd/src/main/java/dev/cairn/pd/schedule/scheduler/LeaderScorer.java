@@ -51,6 +51,6 @@ final class LeaderScorer {
   }
 
   private double weightedScore(StoreInfo store, double amount) {
-    return amount / Math.max(view.leaderWeight(store), RegionScorer.WEIGHT_MIN);
+    return amount / Math.max(store.tuning().leaderWeight(), RegionScorer.WEIGHT_MIN);
   }
 }

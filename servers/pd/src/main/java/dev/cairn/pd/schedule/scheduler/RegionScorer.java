@@ -100,7 +100,7 @@ final class RegionScorer {
 
   private double weightedScore(StoreInfo store, double delta) {
     double size = Math.max(0, view.storeTotals(store.id()).peerBytes() / MEBIBYTE + delta);
-    return size * spaceFactor(store) / Math.max(view.regionWeight(store), WEIGHT_MIN);
+    return size * spaceFactor(store) / Math.max(store.tuning().regionWeight(), WEIGHT_MIN);
   }
 
   private double spaceFactor(StoreInfo store) {

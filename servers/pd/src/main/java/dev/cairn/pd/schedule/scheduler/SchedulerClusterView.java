@@ -72,12 +72,6 @@ public interface SchedulerClusterView extends StoreSetInformer {
   /// Whether the store may receive replicas for balancing.
   boolean acceptsReplicas(StoreInfo store);
 
-  /// The store's relative share of leaders: twice the weight means twice as many.
-  double leaderWeight(StoreInfo store);
-
-  /// The store's relative share of replicas.
-  double regionWeight(StoreInfo store);
-
   /// The rates of the hot Regions, by Region id.
   Map<Long, FlowRates> hotRates();
 

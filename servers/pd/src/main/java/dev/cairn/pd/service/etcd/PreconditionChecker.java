@@ -13,17 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// returns the error, or null.
 ///
 /// Not thread-safe.
-final class PreconditionChecker {
-  private final RevisionedMap map;
-  private final Lessor leases;
-  private final EtcdQuota quota;
-
-  PreconditionChecker(RevisionedMap map, Lessor leases, EtcdQuota quota) {
-    this.map = map;
-    this.leases = leases;
-    this.quota = quota;
-  }
-
+record PreconditionChecker(RevisionedMap map, Lessor leases, EtcdQuota quota) {
   @Nullable EtcdError check(RangeRequest request) {
     return request.getRevision() > 0 ? checkRevision(request.getRevision()) : null;
   }

@@ -1,6 +1,7 @@
 package dev.cairn.pd.service.safepoint;
 
 import dev.cairn.base.env.Clock;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.pd.metadata.kv.MetaBatch;
 import dev.cairn.pd.metadata.kv.MetaKeys;
 import dev.cairn.pd.metadata.kv.MetaNumberCodec;
@@ -56,7 +57,8 @@ public final class SafePoints {
     this.barriers = new GcBarrierStore(meta, clock, keys);
     this.otherBlockers = otherBlockers;
     this.gcSafePoint = MetaNumberCodec.read(meta, keys.gcSafePoint(), 0);
-    this.txnSafePoint = later(gcSafePoint, MetaNumberCodec.read(meta, keys.txnSafePoint(), 0));
+    this.txnSafePoint =
+        Timestamps.max(gcSafePoint, MetaNumberCodec.read(meta, keys.txnSafePoint(), 0));
     this.owner = meta.get(keys.clientOwned()) == null ? GcOwner.PD : GcOwner.CLIENT;
     this.takeoverPoint = MetaNumberCodec.read(meta, keys.takeoverPoint(), 0);
   }
@@ -84,7 +86,7 @@ public final class SafePoints {
   public Optional<GcBarrier> discardHistory(long target) {
     var blocker = Optional.ofNullable(blocker(target));
     long reached = blocker.map(GcBarrier::timestamp).orElse(target);
-    if (owner == GcOwner.CLIENT && isAfter(reached, takeoverPoint)) {
+    if (owner == GcOwner.CLIENT && Timestamps.isAfter(reached, takeoverPoint)) {
       meta.apply(new MetaBatch().put(keys.takeoverPoint(), reached));
       takeoverPoint = reached;
     }
@@ -96,7 +98,9 @@ public final class SafePoints {
   /// Returns how far the GC safe point may follow with [#finishClientRound].
   public long requestGcSafePoint(long target) {
     long next =
-        isAfter(target, txnSafePoint) ? later(txnSafePoint, limitByBarriers(target)) : target;
+        Timestamps.isAfter(target, txnSafePoint)
+            ? Timestamps.max(txnSafePoint, limitByBarriers(target))
+            : target;
     transferOwnershipToClient(target);
     advance(gcSafePoint, next);
     return next;
@@ -106,7 +110,7 @@ public final class SafePoints {
   /// point.
   public long requestGcSafePointStrictly(long target) {
     checkNotDecreasing("GC", "[PD:gc:ErrDecreasingGCSafePoint]", gcSafePoint, target);
-    if (isAfter(target, txnSafePoint)) {
+    if (Timestamps.isAfter(target, txnSafePoint)) {
       throw new IllegalArgumentException(
           "the GC safe point cannot advance to %s, beyond the txn safe point %s"
               .formatted(text(target), text(txnSafePoint)));
@@ -125,7 +129,7 @@ public final class SafePoints {
   public AdvanceResult advanceTxnSafePoint(long target) {
     long old = txnSafePoint;
     checkNotDecreasing("txn", "[PD:gc:ErrDecreasingTxnSafePoint]", old, target);
-    var blocker = isAfter(target, old) ? blocker(target) : null;
+    var blocker = Timestamps.isAfter(target, old) ? blocker(target) : null;
     transferOwnershipToClient(target);
     advance(gcSafePoint, blocker == null ? target : blocker.timestamp());
     return new AdvanceResult(
@@ -142,11 +146,11 @@ public final class SafePoints {
             "TTL of gc_worker's service safe point must be infinity");
       }
       if (timestamp != 0) {
-        advanceTxnSafePoint(later(timestamp, txnSafePoint));
+        advanceTxnSafePoint(Timestamps.max(timestamp, txnSafePoint));
       }
     } else if (ttlSeconds <= 0) {
       barriers.remove(service);
-    } else if (!isAfter(txnSafePoint, timestamp)) {
+    } else if (!Timestamps.isAfter(txnSafePoint, timestamp)) {
       barriers.put(service, timestamp, ttlSeconds);
     }
     return barriers.live().stream()
@@ -215,7 +219,7 @@ public final class SafePoints {
   }
 
   void checkBarrierTimestamp(long timestamp) {
-    if (isAfter(txnSafePoint, timestamp)) {
+    if (Timestamps.isAfter(txnSafePoint, timestamp)) {
       throw new IllegalArgumentException(
           "the txn safe point of %s is at %s, too late for a GC barrier at %s"
               .formatted(scope.label(), text(txnSafePoint), text(timestamp)));
@@ -227,7 +231,9 @@ public final class SafePoints {
   /// error, with upstream's `code`: TiDB looks for it to skip rounds after its life time was
   /// raised.
   private void checkNotDecreasing(String kind, String code, long current, long target) {
-    if (owner == GcOwner.CLIENT && isAfter(current, takeoverPoint) && isAfter(current, target)) {
+    if (owner == GcOwner.CLIENT
+        && Timestamps.isAfter(current, takeoverPoint)
+        && Timestamps.isAfter(current, target)) {
       throw new IllegalArgumentException(
           "%s the %s safe point %s cannot go back to %s"
               .formatted(code, kind, text(current), text(target)));
@@ -242,8 +248,8 @@ public final class SafePoints {
 
   /// Raises each point that is behind its target.
   private void advance(long gcTarget, long txnTarget) {
-    long gc = later(gcSafePoint, gcTarget);
-    long txn = later(txnSafePoint, txnTarget);
+    long gc = Timestamps.max(gcSafePoint, gcTarget);
+    long txn = Timestamps.max(txnSafePoint, txnTarget);
     if (gc != gcSafePoint || txn != txnSafePoint) {
       meta.apply(new MetaBatch().put(keys.gcSafePoint(), gc).put(keys.txnSafePoint(), txn));
       gcSafePoint = gc;
@@ -254,7 +260,7 @@ public final class SafePoints {
   /// The oldest barrier before `target`.
   private @Nullable GcBarrier blocker(long target) {
     return Stream.concat(barriers.live().stream(), otherBlockers.get().stream())
-        .filter(barrier -> isAfter(target, barrier.timestamp()))
+        .filter(barrier -> Timestamps.isAfter(target, barrier.timestamp()))
         .min(Comparator.comparing(GcBarrier::timestamp, Long::compareUnsigned))
         .orElse(null);
   }
@@ -270,15 +276,7 @@ public final class SafePoints {
     return Long.toUnsignedString(timestamp);
   }
 
-  private static boolean isAfter(long one, long other) {
-    return Long.compareUnsigned(one, other) > 0;
-  }
-
-  private static long later(long one, long other) {
-    return isAfter(one, other) ? one : other;
-  }
-
   private static long earlier(long one, long other) {
-    return isAfter(one, other) ? other : one;
+    return Timestamps.isAfter(one, other) ? other : one;
   }
 }

@@ -216,6 +216,21 @@ final class RegionScattererTest {
 
   private final class FakeInformer implements StoreSetInformer {
     @Override
+    public boolean mayMove(RegionInfo region, long from, long to) {
+      return true;
+    }
+
+    @Override
+    public boolean mayLead(RegionInfo region, long store) {
+      return true;
+    }
+
+    @Override
+    public boolean isUnreliable(long id) {
+      return false;
+    }
+
+    @Override
     public @Nullable StoreInfo store(long id) {
       return stores.get(id);
     }
