@@ -1,6 +1,7 @@
 package dev.cairn.engine;
 
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.error.Invariant;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
@@ -113,4 +114,11 @@ public interface Engine extends AutoCloseable, Reads {
   /// first. Idempotent.
   @Override
   void close();
+
+  /// Throws if `key` is longer than [#KEY_BYTES_MAX].
+  static void checkKey(byte[] key) {
+    Invariant.check(
+        key.length <= KEY_BYTES_MAX,
+        () -> "key of " + key.length + " bytes exceeds the limit of " + KEY_BYTES_MAX);
+  }
 }

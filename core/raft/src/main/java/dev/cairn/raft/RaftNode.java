@@ -17,7 +17,6 @@ import dev.cairn.raft.role.PreCandidate;
 import dev.cairn.raft.role.RoleKind;
 import java.util.List;
 import java.util.function.LongPredicate;
-import java.util.function.Predicate;
 
 /// One peer of a Raft group, like etcd's `RawNode`: the application calls it and processes its
 /// [Ready]. This is the module's entry point and only dispatches.
@@ -73,9 +72,9 @@ import java.util.function.Predicate;
 /// ## Bootstrapping
 ///
 /// The initial peers start at [RaftConfig#INITIAL_TERM] and [RaftConfig#INITIAL_INDEX], with an
-/// empty log from index 6 and the same configuration. A peer added later starts with
-/// [HardState#NEW], index 0 and [ConfState#EMPTY]; it follows any leader and never campaigns before
-/// it has a snapshot.
+/// empty log from index 6 and the same configuration. A peer added later starts with a zero
+/// [HardState], index 0 and [ConfState#EMPTY]; it follows any leader and never campaigns before it
+/// has a snapshot.
 ///
 /// Not thread-safe. Violating this contract throws and leaves the node unusable.
 public final class RaftNode {
@@ -420,23 +419,14 @@ public final class RaftNode {
   }
 
   /// The index up to which this node has no entry left to send: for a leader the lowest match
-  /// index, otherwise the last index.
-  public long replicatedToAll() {
-    return lowestMatch(_ -> true);
-  }
-
-  /// The same, without the peers that are being probed or wait for a snapshot. Those may be down
-  /// for long, so their entries are not worth keeping in memory.
+  /// index, otherwise the last index. Peers that are being probed or wait for a snapshot do not
+  /// count. Those may be down for long, so their entries are not worth keeping in memory.
   public long replicatedToPipelinedPeers() {
-    return lowestMatch(
-        peer -> peer.peer() == state.self() || peer.progress() instanceof Progress.Replicating);
-  }
-
-  private long lowestMatch(Predicate<PeerProgress> isCounted) {
     long index = log.lastIndex();
     if (state.role() instanceof Leader leader) {
       for (PeerProgress progress : leader.progress().all()) {
-        if (isCounted.test(progress)) {
+        if (progress.peer() == state.self()
+            || progress.progress() instanceof Progress.Replicating) {
           index = Math.min(index, progress.match());
         }
       }

@@ -74,7 +74,7 @@ final class MixedSettingsTest {
             .bind(StoreServerConfig.DEFAULT, new TreeSet<>(), ConfigSource.flags(flags))
             .withPdEndpoints(List.of(pd.clientAddress()))
             .withDataDir(dir.resolve(name));
-    var store = StoreServer.start(env, eventLoops, memory, config);
+    var store = StoreServer.start(env, eventLoops, memory, config, null);
     stores.add(store);
     return store;
   }

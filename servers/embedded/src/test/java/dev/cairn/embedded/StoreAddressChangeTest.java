@@ -79,7 +79,7 @@ final class StoreAddressChangeTest {
             .withAddresses(new HostPort(host, port), new HostPort(host, 0))
             .withPdEndpoints(List.of(pd.clientAddress()))
             .withDataDir(dir.resolve(name));
-    stores.put(name, StoreServer.start(env, eventLoops, StoreServer.plan(config), config));
+    stores.put(name, StoreServer.start(env, eventLoops, StoreServer.plan(config), config, null));
   }
 
   private void kill(String... names) {

@@ -102,7 +102,8 @@ final class StoreRestartTest {
         ConfigBinder.bind(StoreServerConfig.DEFAULT, ConfigSource.toml("store.toml", toml))
             .withPdEndpoints(List.of(pd.clientAddress()))
             .withDataDir(dir.resolve(name));
-    stores.put(name, StoreServer.start(storeEnv, eventLoops, StoreServer.plan(config), config));
+    stores.put(
+        name, StoreServer.start(storeEnv, eventLoops, StoreServer.plan(config), config, null));
   }
 
   private CairnClient connect(Duration timeout) {

@@ -58,7 +58,7 @@ final class WrongClockTest {
             .bind(StoreServerConfig.DEFAULT, new TreeSet<>(), ConfigSource.flags(flags))
             .withPdEndpoints(List.of(pd.clientAddress()))
             .withDataDir(dir.resolve("store"));
-    return StoreServer.start(env(storeClock), eventLoops, StoreServer.plan(config), config);
+    return StoreServer.start(env(storeClock), eventLoops, StoreServer.plan(config), config, null);
   }
 
   @Test

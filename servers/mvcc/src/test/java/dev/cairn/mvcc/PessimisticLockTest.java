@@ -7,6 +7,7 @@ import static kvproto.kvrpcpb.PessimisticLockKeyResultType.LockResultNormal;
 import static kvproto.kvrpcpb.PessimisticLockWakeUpMode.WakeUpModeForceLock;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.concurrency.WaiterManager;
@@ -194,7 +195,8 @@ final class PessimisticLockTest {
     var waiting = region.txn(20).lockForUpdate(PessimisticLockTest::withWait, "a");
     assertThat(waiting.isPending()).isTrue();
     assertThat(region.transactions.lockWaits())
-        .containsExactly(new WaiterManager.Edge(20, 10, SingleRegionStore.stored("a")));
+        .containsExactly(
+            new WaiterManager.Edge(20, 10, SingleRegionStore.stored("a"), false, ByteString.EMPTY));
     region.txn(10).unlocks(10, "a");
     assertThat(describe(waiting)).isEmpty();
     assertThat(region.requireLock("a").startTs()).isEqualTo(20);
@@ -318,8 +320,10 @@ final class PessimisticLockTest {
   void crossStoreDeadlockAbortsAnActiveWaiter() {
     region.txn(10).locks("a");
     var waiting = region.txn(20).lockForUpdate(PessimisticLockTest::withWait, "a");
-    var here = new WaiterManager.Edge(20, 10, SingleRegionStore.stored("a"));
-    var elsewhere = new WaiterManager.Edge(10, 20, SingleRegionStore.stored("b"));
+    var here =
+        new WaiterManager.Edge(20, 10, SingleRegionStore.stored("a"), false, ByteString.EMPTY);
+    var elsewhere =
+        new WaiterManager.Edge(10, 20, SingleRegionStore.stored("b"), false, ByteString.EMPTY);
     region.transactions.reject(List.of(elsewhere, here));
     assertThat(waiting.isPending()).isTrue();
     region.transactions.reject(List.of(here, elsewhere));

@@ -12,6 +12,7 @@ import dev.cairn.rpc.tls.Tls;
 import dev.cairn.server.extension.Teardown;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /// Owns a store's TLS certificates and its outgoing connections to PD and to other stores.
@@ -39,7 +40,8 @@ final class ClusterConnections implements AutoCloseable {
       opened.push("certificates", tls::close);
       revocations = Revocations.load(tls, env.disk(), config.storage().dataDir());
       channels =
-          new ChannelPool(eventLoops, env.loops(), ChannelPool.Config.DEFAULT.with(tls), proxy);
+          new ChannelPool(
+              eventLoops, env.loops(), ChannelPool.Config.DEFAULT.with(tls), proxy, List.of());
       opened.push("channels", channels::close);
       pdConfig =
           PdClientConfig.of(config.pd().endpoints()).withCallTimeout(config.pd().callTimeout());

@@ -114,14 +114,8 @@ public final class StoreServer implements AutoCloseable {
 
   /// Starts a store that shares its process. The caller keeps ownership of `eventLoops`, and
   /// `memory` is this store's share. Waits for PD only for `pd.call-timeout`, since the caller may
-  /// be the one to start it.
-  public static StoreServer start(
-      Env env, EventLoops eventLoops, MemoryPlan memory, StoreServerConfig config) {
-    return start(env, eventLoops, memory, config, null);
-  }
-
-  /// Starts a store that shares its process and, unless `proxy` is null, connects to PD and other
-  /// stores through that HTTP CONNECT proxy.
+  /// be the one to start it. Unless `proxy` is null, connects to PD and other stores through that
+  /// HTTP CONNECT proxy.
   public static StoreServer start(
       Env env,
       EventLoops eventLoops,

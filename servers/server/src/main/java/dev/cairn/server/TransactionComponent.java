@@ -75,7 +75,7 @@ final class TransactionComponent implements AutoCloseable {
       opened.push("transaction pool", pool::close);
       var timers = env.loops().open("txn-wait", context.onFatal());
       opened.push("lock wait timers", timers::close);
-      var stores = new PdAddressBook(pd, env.clock());
+      var stores = new PdAddressBook(pd, env.clock(), () -> false);
       var detectorLeader = new DetectorLeaderResolver(pd, stores);
       var detectorClient =
           new DeadlockDetectorClient(detector, detectorLeader::find, cluster.channels(), timers);

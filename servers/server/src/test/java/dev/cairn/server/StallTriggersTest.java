@@ -81,7 +81,7 @@ final class StallTriggersTest {
             .withPdEndpoints(List.of(pd.address()))
             .withDataDir(root);
     var memory = new MemoryPlan(2 * GIBIBYTE, GIBIBYTE / 4, GIBIBYTE / 4, GIBIBYTE);
-    return StoreServer.start(SystemEnv.create(), eventLoops, memory, config);
+    return StoreServer.start(SystemEnv.create(), eventLoops, memory, config, null);
   }
 
   private void assertTriggers(

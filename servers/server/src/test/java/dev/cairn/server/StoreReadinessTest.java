@@ -71,7 +71,7 @@ final class StoreReadinessTest {
   }
 
   private StoreServer start() {
-    return StoreServer.start(env, eventLoops, StoreServer.plan(config), config);
+    return StoreServer.start(env, eventLoops, StoreServer.plan(config), config, null);
   }
 
   @AfterEach

@@ -85,7 +85,7 @@ final class StoreServerTest {
   }
 
   private StoreServer start() {
-    return StoreServer.start(env, eventLoops, StoreServer.plan(config()), config());
+    return StoreServer.start(env, eventLoops, StoreServer.plan(config()), config(), null);
   }
 
   private StoreServer startWith(List<StoreExtension.Provider> extensions) {
@@ -94,8 +94,8 @@ final class StoreServerTest {
   }
 
   private void assertStartRefused(StoreServerConfig config, ErrorCode code, String... texts) {
-    assertThatThrownBy(
-            () -> StoreServer.start(env, eventLoops, StoreServer.plan(config), config).close())
+    assertThatThrownBy(() ->
+            StoreServer.start(env, eventLoops, StoreServer.plan(config), config, null).close())
         .isInstanceOfSatisfying(
             CairnException.class,
             thrown -> {
@@ -357,13 +357,15 @@ final class StoreServerTest {
       assertThat(server.fatal()).isNotDone();
     }
     var withTtl = config().withStorage(config().storage().withRawFormat(RawFormat.V1TTL));
-    try (var server = StoreServer.start(env, eventLoops, StoreServer.plan(withTtl), withTtl)) {
+    try (var server =
+        StoreServer.start(env, eventLoops, StoreServer.plan(withTtl), withTtl, null)) {
       put(server);
       assertValuePresent(server);
     }
     assertStartRefused(
         config(), ErrorCode.CONFIG_INVALID, root.toString(), "V1TTL", "V1 (api-version = 1");
-    try (var server = StoreServer.start(env, eventLoops, StoreServer.plan(withTtl), withTtl)) {
+    try (var server =
+        StoreServer.start(env, eventLoops, StoreServer.plan(withTtl), withTtl, null)) {
       assertValuePresent(server);
     }
   }
@@ -380,7 +382,7 @@ final class StoreServerTest {
           ErrorCode.ADDRESS_IN_USE,
           server.statusAddress().toString(),
           "--status-addr");
-      StoreServer.start(env, eventLoops, StoreServer.plan(elsewhere), elsewhere).close();
+      StoreServer.start(env, eventLoops, StoreServer.plan(elsewhere), elsewhere, null).close();
     }
   }
 

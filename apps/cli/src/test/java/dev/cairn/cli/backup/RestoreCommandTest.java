@@ -107,7 +107,7 @@ final class RestoreCommandTest {
         var batch = new RecordBatch(POSITION, ts, inside);
         var file = RecordFile.write(storage, "data/" + segments.size(), List.of(batch));
         long rawPairs = inside.stream().filter(BackupRecord.Raw.class::isInstance).count();
-        segments.add(new Segment(range, POSITION, rawPairs, List.of(file)));
+        segments.add(new Segment(range, POSITION, rawPairs, List.of(file), List.of()));
       }
       JsonFile.write(
           storage,

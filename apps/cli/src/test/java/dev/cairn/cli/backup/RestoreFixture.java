@@ -151,7 +151,11 @@ final class RestoreFixture implements AutoCloseable {
 
   /// The same, as if the backup were too large to be checked first.
   RestoreJob.Result restoreInOnePass(Path backup, String phase, Runnable action) {
-    return restore(backup, new RestoreJob.Options(Key.EMPTY, 1, TIMEOUT, false, 0), phase, action);
+    return restore(
+        backup,
+        new RestoreJob.Options(Key.EMPTY, 1, TIMEOUT, false, 0, false, Key.EMPTY),
+        phase,
+        action);
   }
 
   RestoreJob.Result restore(
@@ -172,7 +176,7 @@ final class RestoreFixture implements AutoCloseable {
     try (var storage = Storages.openForeign(new StorageConfig(backup.toString(), ""), env);
         var http = JsonHttpClient.local(TIMEOUT)) {
       var admin = new HttpPdAdmin(new PdHttpClient(List.of(pd.clientAddress()), http));
-      return new RestoreJob(connection, admin, env, options, progress).run(source(storage));
+      return new RestoreJob(connection, admin, env, options, progress).run(source(storage), "");
     }
   }
 

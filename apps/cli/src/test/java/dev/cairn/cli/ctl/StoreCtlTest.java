@@ -66,7 +66,7 @@ final class StoreCtlTest {
       var _ = PdClient.await(cluster.pd().putStore(store(4)));
       for (long id : List.of(1L, 4L)) {
         var stats = StoreStats.newBuilder().setStoreId(id).build();
-        var _ = PdClient.await(cluster.pd().storeHeartbeat(stats));
+        var _ = PdClient.await(cluster.pd().storeHeartbeat(stats, null));
       }
     }
   }

@@ -58,7 +58,7 @@ public final class Mapping {
       if (kind.equals("mqtt")) {
         addRule(name, file.name(), table);
       } else {
-        var settings = new ConfigSource.Document(file.name(), table);
+        var settings = new ConfigSource.Document(file.name(), table, Set.of());
         addDevice(name, ConfigBinder.bind(ConfigRecords.defaults(DeviceSettings.class), settings));
       }
     } catch (IllegalArgumentException e) {

@@ -17,6 +17,7 @@ import dev.cairn.engine.replicated.Region;
 import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.ReplicatedKv;
 import dev.cairn.functions.run.FunctionScheduler;
+import dev.cairn.functions.run.HiddenPairs;
 import dev.cairn.functions.run.KeyFormat;
 import dev.cairn.multiraft.transport.GroupMessage;
 import dev.cairn.multiraft.transport.PeerRef;
@@ -246,7 +247,7 @@ public final class StoreNode implements RaftEndpoint {
           new FunctionScheduler(
               new GuardMutant(kv, cluster.mutant()),
               env.loops().pool("function", 2, 1_000, this::onFatal),
-              new KeyFormat(RawFormat.V1, Integer.MAX_VALUE),
+              new KeyFormat(RawFormat.V1, Integer.MAX_VALUE, HiddenPairs.NONE, () -> true),
               env.clock(),
               this::onFatal);
     }
@@ -353,7 +354,8 @@ public final class StoreNode implements RaftEndpoint {
                     CompletableFuture.completedFuture(
                         store.safePoints().advance(cluster.gcSafePoints())),
                 env.loops().open("gc", this::onFatal),
-                () -> FormatLevel.SUPPORTED))
+                () -> FormatLevel.SUPPORTED),
+            () -> 1)
         .start();
   }
 

@@ -62,7 +62,7 @@ final class FakeStore implements RegionHeartbeats.Listener, AutoCloseable {
             .setRegionCount(3 * topology.regions() / topology.stores());
     requestTotals().addTo(stats);
     ledRegions().limit(BUSIEST_REGIONS).mapToObj(topology::peerStat).forEach(stats::addPeerStats);
-    var _ = cluster.pd().storeHeartbeat(stats.build());
+    var _ = cluster.pd().storeHeartbeat(stats.build(), null);
   }
 
   /// One read and one write of 1 KiB per millisecond, each taking just under a millisecond.

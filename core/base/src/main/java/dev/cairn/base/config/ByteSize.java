@@ -34,11 +34,6 @@ public record ByteSize(long bytes) implements Comparable<ByteSize> {
     return new ByteSize(Math.multiplyExact(count, 1L << 20));
   }
 
-  /// `count` times 1024³ bytes.
-  public static ByteSize ofGib(long count) {
-    return new ByteSize(Math.multiplyExact(count, 1L << 30));
-  }
-
   /// Parses `text`. The message of the [IllegalArgumentException] describes the expected form.
   public static ByteSize parse(String text) {
     var matcher = PATTERN.matcher(text.strip().toUpperCase(Locale.ROOT));

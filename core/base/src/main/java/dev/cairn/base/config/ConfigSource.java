@@ -31,7 +31,7 @@ public sealed interface ConfigSource {
               .collect(Collectors.joining("; "));
       throw new CairnException(ErrorCode.CONFIG_INVALID, message);
     }
-    return new Document(name, parsed);
+    return new Document(name, parsed, Set.of());
   }
 
   /// Settings from command-line flags.
@@ -54,11 +54,6 @@ public sealed interface ConfigSource {
   ///
   /// @param skipped the dotted keys that [ConfigDialect] has handled, which are not bound
   record Document(String name, TomlTable root, Set<String> skipped) implements ConfigSource {
-    /// A document of which every key is bound.
-    public Document(String name, TomlTable root) {
-      this(name, root, Set.of());
-    }
-
     /// The file name and, if known, the line of a key.
     String location(List<String> path) {
       var position = root.inputPositionOf(path);

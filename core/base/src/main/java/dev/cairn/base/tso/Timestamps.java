@@ -69,4 +69,9 @@ public final class Timestamps {
   public static long ofMillis(long millis) {
     return millis << LOGICAL_BITS;
   }
+
+  /// The earlier one of two.
+  public static long min(long one, long other) {
+    return isAfter(one, other) ? other : one;
+  }
 }

@@ -59,6 +59,6 @@ final class UnitsTest {
   @Test
   void sizesCompareByBytes() {
     assertThat(ByteSize.ofKib(1)).isLessThan(ByteSize.ofMib(1));
-    assertThat(ByteSize.ofGib(1).toInt()).isEqualTo(1 << 30);
+    assertThat(ByteSize.ofMib(1024).toInt()).isEqualTo(1 << 30);
   }
 }

@@ -1,5 +1,6 @@
 package dev.cairn.engine.encryption;
 
+import dev.cairn.base.bytes.Crc32c;
 import dev.cairn.base.env.Disk;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.CorruptionException;
@@ -19,7 +20,6 @@ import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.zip.CRC32C;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
@@ -65,7 +65,7 @@ final class KeyFile {
     var content = WholeFiles.read(disk, path);
     int length = content.length - Integer.BYTES;
     if (length < Long.BYTES
-        || ByteBuffer.wrap(content).getInt(length) != checksum(content, length)) {
+        || ByteBuffer.wrap(content).getInt(length) != Crc32c.of(content, 0, length)) {
       throw new CorruptionException(path, 0, "the file of data keys fails its checksum");
     }
     var fields = new DataInputStream(new ByteArrayInputStream(content, 0, length));
@@ -96,7 +96,7 @@ final class KeyFile {
     } catch (GeneralSecurityException e) {
       throw new CairnException(ErrorCode.BUG, "AES-GCM failed", e);
     }
-    fields.writeInt(checksum(content.toByteArray(), content.size()));
+    fields.writeInt(Crc32c.of(content.toByteArray(), 0, content.size()));
     var temporary = directory.resolve(NAME + ".tmp");
     WholeFiles.write(disk, temporary, content.toByteArray());
     disk.rename(temporary, directory.resolve(NAME));
@@ -142,11 +142,5 @@ final class KeyFile {
     var cipher = Cipher.getInstance("AES/GCM/NoPadding");
     cipher.init(mode, master.secret(), new GCMParameterSpec(TAG_BITS, nonce));
     return cipher;
-  }
-
-  private static int checksum(byte[] content, int length) {
-    var crc = new CRC32C();
-    crc.update(content, 0, length);
-    return (int) crc.getValue();
   }
 }

@@ -1,7 +1,6 @@
 package dev.cairn.engine.memory;
 
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.base.error.Invariant;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.PutListeners;
@@ -26,7 +25,7 @@ final class MemoryBatch implements WriteBatch {
 
   @Override
   public void put(ColumnFamily family, byte[] key, byte[] value) {
-    checkKey(key);
+    Engine.checkKey(key);
     putListeners.tell(family, key);
     changes.add(new Put(family, key.clone(), value.clone()));
     bytes += CHANGE_BYTES + key.length + value.length;
@@ -34,7 +33,7 @@ final class MemoryBatch implements WriteBatch {
 
   @Override
   public void delete(ColumnFamily family, byte[] key) {
-    checkKey(key);
+    Engine.checkKey(key);
     changes.add(new Delete(family, key.clone()));
     bytes += CHANGE_BYTES + key.length;
   }
@@ -88,12 +87,6 @@ final class MemoryBatch implements WriteBatch {
       state = state.with(change.family(), changed);
     }
     return state;
-  }
-
-  static void checkKey(byte[] key) {
-    Invariant.check(
-        key.length <= Engine.KEY_BYTES_MAX,
-        () -> "key of " + key.length + " bytes exceeds the limit of " + Engine.KEY_BYTES_MAX);
   }
 
   private sealed interface Change {

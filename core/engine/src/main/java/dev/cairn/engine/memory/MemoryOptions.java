@@ -8,9 +8,6 @@ public record MemoryOptions(boolean hasWal, long flushAfterBytes) {
   /// No write-ahead log and no automatic flush: a crash loses unflushed writes.
   public static final MemoryOptions WITHOUT_WAL = new MemoryOptions(false, 0);
 
-  /// Every write is durable immediately.
-  public static final MemoryOptions WITH_WAL = new MemoryOptions(true, 0);
-
   public MemoryOptions {
     if (flushAfterBytes < 0) {
       throw new IllegalArgumentException("flushAfterBytes is negative: " + flushAfterBytes);

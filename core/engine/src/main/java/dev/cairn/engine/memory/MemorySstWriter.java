@@ -2,6 +2,7 @@ package dev.cairn.engine.memory;
 
 import dev.cairn.base.env.Disk;
 import dev.cairn.base.error.Invariant;
+import dev.cairn.engine.Engine;
 import dev.cairn.engine.SstWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -38,7 +39,7 @@ final class MemorySstWriter implements SstWriter {
   @Override
   public void put(byte[] key, byte[] value) {
     Invariant.check(!finished, () -> path + " is already finished");
-    MemoryBatch.checkKey(key);
+    Engine.checkKey(key);
     Invariant.check(
         lastKey == null || Arrays.compareUnsigned(lastKey, key) < 0,
         () -> "keys are not in ascending order in " + path);

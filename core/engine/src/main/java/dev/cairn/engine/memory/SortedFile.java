@@ -1,5 +1,6 @@
 package dev.cairn.engine.memory;
 
+import dev.cairn.base.bytes.Crc32c;
 import dev.cairn.base.env.Disk;
 import dev.cairn.base.error.CorruptionException;
 import java.io.IOException;
@@ -9,7 +10,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /// The SST file format of in-memory engines, exchanged between simulated stores.
 ///
@@ -36,10 +36,8 @@ final class SortedFile {
         || !Arrays.equals(Arrays.copyOf(bytes, MAGIC.length), MAGIC)) {
       throw new CorruptionException(path, 0, "not an SST file of the in-memory engine");
     }
-    var crc = new CRC32C();
-    crc.update(bytes, 0, size - Integer.BYTES);
     ByteBuffer content = ByteBuffer.wrap(bytes);
-    if ((int) crc.getValue() != content.getInt(size - Integer.BYTES)) {
+    if (Crc32c.of(bytes, 0, size - Integer.BYTES) != content.getInt(size - Integer.BYTES)) {
       throw new CorruptionException(path, size - Integer.BYTES, "checksum mismatch");
     }
     content.position(MAGIC.length);

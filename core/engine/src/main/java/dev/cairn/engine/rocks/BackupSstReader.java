@@ -3,18 +3,13 @@ package dev.cairn.engine.rocks;
 import dev.cairn.base.env.Disk;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
-import dev.cairn.engine.SstReader;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
-import org.rocksdb.Options;
-import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.SstFileReader;
-import org.rocksdb.SstFileReaderIterator;
 import org.rocksdb.Status;
 import org.rocksdb.TableProperties;
 
@@ -23,16 +18,10 @@ import org.rocksdb.TableProperties;
 ///
 /// The methods throw [InvalidSstException] if the content is at fault, and another [CairnException]
 /// if the disk is. Not thread-safe.
-public final class BackupSstReader implements SstReader {
+public final class BackupSstReader extends SortedPairs {
   private static final String BYTEWISE = "leveldb.BytewiseComparator";
 
-  private final Path file;
-  private final Options options;
-  private final ReadOptions reads;
-  private final SstFileReader reader;
-  private final SstFileReaderIterator pairs;
   private final Properties properties;
-  private boolean started;
 
   /// What a file records about itself.
   ///
@@ -52,20 +41,17 @@ public final class BackupSstReader implements SstReader {
   }
 
   private BackupSstReader(RocksFiles files, Path file) {
-    this.file = file;
-    options =
-        files.newOptions().setTableFormatConfig(new BlockBasedTableConfig().setNoBlockCache(true));
-    reads = new ReadOptions().setFillCache(false);
-    reader = new SstFileReader(options);
+    super(
+        files.newOptions().setTableFormatConfig(new BlockBasedTableConfig().setNoBlockCache(true)),
+        file,
+        cause -> failure(file, cause));
     try {
-      reader.open(file.toString());
       properties = checked(reader.getTableProperties());
-      pairs = reader.newIterator(reads);
     } catch (RocksDBException e) {
-      closeReader();
-      throw failure(e);
+      close();
+      throw failures.apply(e);
     } catch (InvalidSstException e) {
-      closeReader();
+      close();
       throw e;
     }
   }
@@ -107,7 +93,7 @@ public final class BackupSstReader implements SstReader {
     try {
       reader.verifyChecksum();
     } catch (RocksDBException e) {
-      throw failure(e);
+      throw failures.apply(e);
     }
   }
 
@@ -136,41 +122,7 @@ public final class BackupSstReader implements SstReader {
     return isValid();
   }
 
-  /// Must not be called after a move has returned false.
-  @Override
-  public boolean next() {
-    if (started) {
-      pairs.next();
-    } else {
-      pairs.seekToFirst();
-      started = true;
-    }
-    return isValid();
-  }
-
-  private boolean isValid() {
-    if (pairs.isValid()) {
-      return true;
-    }
-    try {
-      pairs.status();
-      return false;
-    } catch (RocksDBException e) {
-      throw failure(e);
-    }
-  }
-
-  @Override
-  public byte[] key() {
-    return pairs.key();
-  }
-
-  @Override
-  public byte[] value() {
-    return pairs.value();
-  }
-
-  private CairnException failure(RocksDBException cause) {
+  private static CairnException failure(Path file, RocksDBException cause) {
     var message = String.valueOf(cause.getMessage());
     if (cause.getStatus() != null && cause.getStatus().getCode() == Status.Code.IOError) {
       return new CairnException(
@@ -178,17 +130,5 @@ public final class BackupSstReader implements SstReader {
     }
     return new InvalidSstException(
         "it is damaged: " + message.replace(file.toString(), "the file"), cause);
-  }
-
-  @Override
-  public void close() {
-    pairs.close();
-    closeReader();
-  }
-
-  private void closeReader() {
-    reader.close();
-    reads.close();
-    options.close();
   }
 }

@@ -1,5 +1,6 @@
 package dev.cairn.engine.rocks;
 
+import dev.cairn.base.bytes.Crc32c;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.env.Disk;
@@ -11,7 +12,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// Where the bytes of a blob file lie in the key space.
@@ -64,14 +64,14 @@ record BlobKeys(KeyRange range, List<Key> samples) {
     int length = keys.stream().mapToInt(key -> Integer.BYTES + key.length()).sum();
     var out = ByteBuffer.allocate(length + Integer.BYTES);
     keys.forEach(key -> out.putInt(key.length()).put(key.bytes()));
-    return out.putInt(crc(out.array(), length)).array();
+    return out.putInt(Crc32c.of(out.array(), 0, length)).array();
   }
 
   /// Returns null if the bytes are damaged.
   static @Nullable BlobKeys decode(byte[] encoded) {
     int length = encoded.length - Integer.BYTES;
     var in = ByteBuffer.wrap(encoded);
-    if (length <= 0 || in.getInt(length) != crc(encoded, length)) {
+    if (length <= 0 || in.getInt(length) != Crc32c.of(encoded, 0, length)) {
       return null;
     }
     var keys = new ArrayList<Key>();
@@ -82,11 +82,5 @@ record BlobKeys(KeyRange range, List<Key> samples) {
     }
     return new BlobKeys(
         new KeyRange(keys.get(0), keys.get(1)), List.copyOf(keys.subList(2, keys.size())));
-  }
-
-  private static int crc(byte[] bytes, int length) {
-    var crc = new CRC32C();
-    crc.update(bytes, 0, length);
-    return (int) crc.getValue();
   }
 }

@@ -2,7 +2,6 @@ package dev.cairn.engine.rocks;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
-import dev.cairn.base.error.Invariant;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Engine;
 import dev.cairn.engine.PutListeners;
@@ -81,7 +80,7 @@ final class RocksBatch implements WriteBatch {
   }
 
   private void beforePut(ColumnFamily family, byte[] key) {
-    checkKey(key);
+    Engine.checkKey(key);
     putListeners.tell(family, key);
     var ranges = deferred.get(family);
     var around = ranges == null ? null : ranges.removeAround(Key.of(key));
@@ -92,7 +91,7 @@ final class RocksBatch implements WriteBatch {
 
   @Override
   public void delete(ColumnFamily family, byte[] key) {
-    checkKey(key);
+    Engine.checkKey(key);
     try {
       batch.delete(families.of(family), key);
     } catch (RocksDBException e) {
@@ -164,11 +163,5 @@ final class RocksBatch implements WriteBatch {
 
   boolean belongsTo(ColumnFamilyHandles others) {
     return families == others;
-  }
-
-  static void checkKey(byte[] key) {
-    Invariant.check(
-        key.length <= Engine.KEY_BYTES_MAX,
-        () -> "key of " + key.length + " bytes exceeds the limit of " + Engine.KEY_BYTES_MAX);
   }
 }

@@ -58,21 +58,6 @@ public record RocksOptions(
     return new RocksOptions(false, 64 * MEBIBYTE, 32 * MEBIBYTE, 512, 2);
   }
 
-  /// Options for small state where every write must be durable.
-  public static RocksOptions withWal() {
-    return new RocksOptions(true, 8 * MEBIBYTE, 8 * MEBIBYTE, 128, 2);
-  }
-
-  /// A copy with another block cache size.
-  public RocksOptions withBlockCacheBytes(long bytes) {
-    return new RocksOptions(hasWal, bytes, memtableBytes, settings, stalls);
-  }
-
-  /// A copy with another memtable size.
-  public RocksOptions withMemtableBytes(long bytes) {
-    return new RocksOptions(hasWal, blockCacheBytes, bytes, settings, stalls);
-  }
-
   /// The size of one memtable of `family`.
   public long memtableBytesOf(ColumnFamily family) {
     long wanted = settings.of(family).writeBufferSize().bytes();

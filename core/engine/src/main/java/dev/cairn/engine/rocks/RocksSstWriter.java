@@ -1,6 +1,7 @@
 package dev.cairn.engine.rocks;
 
 import dev.cairn.base.error.Invariant;
+import dev.cairn.engine.Engine;
 import dev.cairn.engine.SstWriter;
 import java.nio.file.Path;
 import org.rocksdb.BlockBasedTableConfig;
@@ -53,7 +54,7 @@ final class RocksSstWriter implements SstWriter {
 
   @Override
   public void put(byte[] key, byte[] value) {
-    RocksBatch.checkKey(key);
+    Engine.checkKey(key);
     try {
       writer.put(key, value);
     } catch (RocksDBException e) {

@@ -1,8 +1,10 @@
 package dev.cairn.engine.rocks;
 
 import dev.cairn.base.env.Disk;
+import dev.cairn.base.error.CairnException;
 import dev.cairn.engine.SstReader;
 import java.nio.file.Path;
+import java.util.function.Function;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
@@ -11,20 +13,18 @@ import org.rocksdb.SstFileReaderIterator;
 
 /// Iterates in order over the pairs of an external SST file, starting before the first. Not
 /// thread-safe.
-public final class SortedPairs implements SstReader {
-  private final Path file;
-  private final RocksErrorMapper failures;
+public sealed class SortedPairs implements SstReader permits BackupSstReader {
+  final Function<RocksDBException, CairnException> failures;
+  final SstFileReader reader;
+  final SstFileReaderIterator pairs;
+  boolean started;
   private final Options options;
   private final ReadOptions reads;
-  private final SstFileReader reader;
-  private final SstFileReaderIterator pairs;
-  private boolean started;
 
-  private SortedPairs(RocksFiles files, Path file, RocksErrorMapper failures)
-      throws RocksDBException {
-    this.file = file;
+  /// Takes ownership of `options`.
+  SortedPairs(Options options, Path file, Function<RocksDBException, CairnException> failures) {
+    this.options = options;
     this.failures = failures;
-    options = files.newOptions();
     reads = new ReadOptions().setFillCache(false);
     reader = new SstFileReader(options);
     try {
@@ -32,7 +32,7 @@ public final class SortedPairs implements SstReader {
       pairs = reader.newIterator(reads);
     } catch (RocksDBException failure) {
       closeReader();
-      throw failure;
+      throw failures.apply(failure);
     }
   }
 
@@ -44,13 +44,10 @@ public final class SortedPairs implements SstReader {
 
   static SortedPairs open(RocksFiles files, Path file) {
     var failures = new RocksErrorMapper(file);
-    try {
-      return new SortedPairs(files, file, failures);
-    } catch (RocksDBException failure) {
-      throw failures.ofExternalFile(file, failure);
-    }
+    return new SortedPairs(files.newOptions(), file, cause -> failures.ofExternalFile(file, cause));
   }
 
+  /// Must not be called after a move has returned false.
   @Override
   public boolean next() {
     if (started) {
@@ -59,6 +56,10 @@ public final class SortedPairs implements SstReader {
       pairs.seekToFirst();
       started = true;
     }
+    return isValid();
+  }
+
+  final boolean isValid() {
     if (pairs.isValid()) {
       return true;
     }
@@ -66,7 +67,7 @@ public final class SortedPairs implements SstReader {
       pairs.status();
       return false;
     } catch (RocksDBException failure) {
-      throw failures.ofExternalFile(file, failure);
+      throw failures.apply(failure);
     }
   }
 

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Tests specific to the RocksDB engine. The shared engine contract covers the rest.
 final class RocksEngineTest {
+  private static final RocksOptions WITH_WAL = new RocksOptions(true, 8 << 20, 8 << 20, 128, 2);
   @TempDir Path directory;
 
   @Test
@@ -217,13 +218,13 @@ final class RocksEngineTest {
   @Test
   void aFlippedByteInTheWalIsRejected() throws IOException {
     Path copy = directory.resolve("copy");
-    try (var engine = RocksEngine.open(directory.resolve("home"), RocksOptions.withWal())) {
+    try (var engine = RocksEngine.open(directory.resolve("home"), WITH_WAL)) {
       fill(engine);
       copy(directory.resolve("home"), copy);
     }
     Path log = fileEndingIn(copy, ".log");
     flip(log, Files.size(log) / 2);
-    assertThatThrownBy(() -> RocksEngine.open(copy, RocksOptions.withWal()))
+    assertThatThrownBy(() -> RocksEngine.open(copy, WITH_WAL))
         .isInstanceOfSatisfying(
             CairnException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.FILE_CORRUPT));
   }
@@ -231,7 +232,7 @@ final class RocksEngineTest {
   @Test
   void aTruncatedWalLosesOnlyTheLastWrite() throws IOException {
     Path copy = directory.resolve("copy");
-    try (var engine = RocksEngine.open(directory.resolve("home"), RocksOptions.withWal())) {
+    try (var engine = RocksEngine.open(directory.resolve("home"), WITH_WAL)) {
       fill(engine);
       put(engine, "last", "1");
       copy(directory.resolve("home"), copy);
@@ -239,7 +240,7 @@ final class RocksEngineTest {
     Path log = fileEndingIn(copy, ".log");
     byte[] content = Files.readAllBytes(log);
     Files.write(log, Arrays.copyOf(content, content.length - 3));
-    try (var engine = RocksEngine.open(copy, RocksOptions.withWal())) {
+    try (var engine = RocksEngine.open(copy, WITH_WAL)) {
       assertThat(engine.get(DEFAULT, bytes("last"))).isNull();
       assertThat(engine.get(DEFAULT, bytes("key 999"))).isNotNull();
     }

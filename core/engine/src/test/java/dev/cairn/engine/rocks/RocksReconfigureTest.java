@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -54,7 +55,7 @@ final class RocksReconfigureTest {
       read(engine, 4_000);
       assertThat(statistic(engine, "block_cache_bytes")).isGreaterThan(12 * MIB);
 
-      engine.reconfigure(large.withBlockCacheBytes(4 * MIB));
+      engine.reconfigure(ConfigRecords.copy(large, Map.of("blockCacheBytes", 4 * MIB)));
       read(engine, 4_000);
       assertThat(statistic(engine, "block_cache_capacity_bytes")).isEqualTo(4 * MIB);
       assertThat(statistic(engine, "block_cache_bytes")).isLessThan(8 * MIB);
@@ -71,7 +72,7 @@ final class RocksReconfigureTest {
   void aLowerMemtableLimitCausesAFlush() {
     var options = RocksOptions.withoutWal();
     try (var engine = RocksEngine.open(directory, options)) {
-      engine.reconfigure(options.withMemtableBytes(8 * MIB));
+      engine.reconfigure(ConfigRecords.copy(options, Map.of("memtableBytes", 8 * MIB)));
       for (var family : ColumnFamily.values()) {
         write(engine, family, 600);
       }

@@ -42,12 +42,14 @@ public record StoreStatus(
 
   /// Of a store with enough space.
   public StoreStatus(long diskLatencyMillis, boolean diskHung, String zone) {
-    this(diskLatencyMillis, diskHung, zone, DiskUsage.NORMAL);
-  }
-
-  /// Of a store that says nothing about PD.
-  public StoreStatus(long diskLatencyMillis, boolean diskHung, String zone, DiskUsage diskUsage) {
-    this(diskLatencyMillis, diskHung, zone, diskUsage, PdConnection.UNKNOWN, 0, Phase.SERVING);
+    this(
+        diskLatencyMillis,
+        diskHung,
+        zone,
+        DiskUsage.NORMAL,
+        PdConnection.UNKNOWN,
+        0,
+        Phase.SERVING);
   }
 
   public StoreStatus with(DiskUsage usage) {

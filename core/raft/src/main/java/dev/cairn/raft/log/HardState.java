@@ -6,9 +6,6 @@ package dev.cairn.raft.log;
 /// @param vote the peer it voted for in that term, or 0
 /// @param commit the commit index; may lag behind the real one
 public record HardState(long term, long vote, long commit) {
-  /// The state of an uninitialized peer.
-  public static final HardState NEW = new HardState(0, 0, 0);
-
   /// Whether term and vote are equal, so that losing the newer state in a crash is safe.
   public boolean samePromise(HardState other) {
     return term == other.term && vote == other.vote;

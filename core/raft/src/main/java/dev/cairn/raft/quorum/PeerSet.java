@@ -98,11 +98,6 @@ public final class PeerSet {
     }
   }
 
-  /// A copy of the ids in ascending order.
-  public long[] toArray() {
-    return ids.clone();
-  }
-
   private PeerSet filter(LongPredicate keep) {
     long[] kept = Arrays.stream(ids).filter(keep).toArray();
     return kept.length == 0 ? EMPTY : new PeerSet(kept);

@@ -10,6 +10,7 @@ import dev.cairn.raft.ProposeResult.Dropped;
 import dev.cairn.raft.ProposeResult.NotLeader;
 import dev.cairn.raft.ProposeResult.Reason;
 import dev.cairn.raft.RaftConfig;
+import dev.cairn.raft.Status;
 import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.EntryKind;
 import dev.cairn.raft.membership.ConfState;
@@ -49,11 +50,11 @@ class ReplicationStoryTest {
     long everywhere = cluster.propose(1, "a");
     cluster.isolate(3);
     long last = cluster.propose(1, "b");
-    assertThat(cluster.node(1).replicatedToAll()).isEqualTo(everywhere);
-    assertThat(cluster.node(2).replicatedToAll()).isEqualTo(last);
+    assertThat(replicatedToAll(cluster.node(1).status())).isEqualTo(everywhere);
+    assertThat(replicatedToAll(cluster.node(2).status())).isEqualTo(last);
     cluster.dropNothing();
     cluster.ticks(6);
-    assertThat(cluster.node(1).replicatedToAll()).isEqualTo(last);
+    assertThat(replicatedToAll(cluster.node(1).status())).isEqualTo(last);
   }
 
   @Test
@@ -66,7 +67,7 @@ class ReplicationStoryTest {
     assertThat(cluster.node(1).replicatedToPipelinedPeers()).isEqualTo(everywhere);
     cluster.node(1).reportUnreachable(3);
     assertThat(cluster.node(1).replicatedToPipelinedPeers()).isEqualTo(last);
-    assertThat(cluster.node(1).replicatedToAll()).isEqualTo(everywhere);
+    assertThat(replicatedToAll(cluster.node(1).status())).isEqualTo(everywhere);
   }
 
   @Test
@@ -328,5 +329,12 @@ class ReplicationStoryTest {
     cluster.member(1).releaseDisk();
     cluster.ticks(4);
     assertThat(cluster.node(2).commit()).isEqualTo(index);
+  }
+
+  /// For a leader the lowest match index, otherwise the last index.
+  private static long replicatedToAll(Status status) {
+    return status.peers().stream()
+        .mapToLong(PeerStatus::match)
+        .reduce(status.lastIndex(), Math::min);
   }
 }

@@ -62,7 +62,7 @@ class QuorumTraceTest {
   }
 
   private static Map<Long, Long> acked(PeerSet voters, List<String> values) {
-    assertThat(values).hasSameSizeAs(voters.toArray());
+    assertThat(values).hasSize(voters.size());
     Map<Long, Long> acked = new HashMap<>();
     for (int i = 0; i < values.size(); i++) {
       if (!values.get(i).equals("_")) {
@@ -73,7 +73,7 @@ class QuorumTraceTest {
   }
 
   private static Map<Long, Vote> votes(PeerSet voters, List<String> values) {
-    assertThat(values).hasSameSizeAs(voters.toArray());
+    assertThat(values).hasSize(voters.size());
     Map<Long, Vote> votes = new HashMap<>();
     for (int i = 0; i < values.size(); i++) {
       switch (values.get(i)) {

@@ -86,17 +86,11 @@ public final class ChannelPool implements AutoCloseable {
   /// Creates a pool whose connections run on `eventLoops`. `loops` provides threads for DNS
   /// lookups.
   public ChannelPool(EventLoops eventLoops, Loops loops, Config config) {
-    this(eventLoops, loops, config, null);
+    this(eventLoops, loops, config, null, List.of());
   }
 
-  /// Creates a pool that connects through the HTTP CONNECT proxy `proxy`. If that is null, the
-  /// JVM's proxy settings apply.
-  public ChannelPool(
-      EventLoops eventLoops, Loops loops, Config config, @Nullable InetSocketAddress proxy) {
-    this(eventLoops, loops, config, proxy, List.of());
-  }
-
-  /// The same, with interceptors for all calls.
+  /// Creates a pool with interceptors for all calls, which connects through the HTTP CONNECT proxy
+  /// `proxy`. If that is null, the JVM's proxy settings apply.
   public ChannelPool(
       EventLoops eventLoops,
       Loops loops,

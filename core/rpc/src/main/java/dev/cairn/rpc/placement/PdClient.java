@@ -443,11 +443,6 @@ public final class PdClient implements AutoCloseable {
             ReportBatchSplitResponse::getHeader));
   }
 
-  /// Sends a store heartbeat.
-  public CompletableFuture<StoreHeartbeatResponse> storeHeartbeat(StoreStats stats) {
-    return storeHeartbeat(stats, null);
-  }
-
   /// Sends a store heartbeat, with the report of all peers if PD requested it.
   public CompletableFuture<StoreHeartbeatResponse> storeHeartbeat(
       StoreStats stats, @Nullable StoreReport peers) {

@@ -50,10 +50,4 @@ public record PdClientConfig(
     return new PdClientConfig(
         endpoints, clusterId, timeout, attemptTimeout, backoffFirst, backoffMax, learnEvery);
   }
-
-  /// A copy with another member refresh interval.
-  public PdClientConfig withLearnEvery(Duration age) {
-    return new PdClientConfig(
-        endpoints, clusterId, callTimeout, attemptTimeout, backoffFirst, backoffMax, age);
-  }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
@@ -17,6 +18,7 @@ import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -182,7 +184,10 @@ final class PdClientTest {
   void newMembersAreUsedAfterAllInitialMembersLeave() {
     var first = pd();
     var second = pd();
-    var client = client(PdClientConfig.of(List.of(first.address())).withLearnEvery(Duration.ZERO));
+    var client =
+        client(
+            ConfigRecords.copy(
+                PdClientConfig.of(List.of(first.address())), Map.of("learnEvery", Duration.ZERO)));
     PdClient.await(client.allocateId());
     first.newMember = second.address();
     PdClient.await(client.allocateId());

@@ -72,17 +72,7 @@ public final class RestoreJob {
       Key onlyPrefix) {
     /// With a size whose first pass takes a few seconds.
     public Options(Key prefix, int concurrency, Duration retryTimeout, boolean forceTimestamp) {
-      this(prefix, concurrency, retryTimeout, forceTimestamp, 256 << 20);
-    }
-
-    /// For all keys, without `overwrite`.
-    public Options(
-        Key prefix,
-        int concurrency,
-        Duration retryTimeout,
-        boolean forceTimestamp,
-        long checkFirstBytes) {
-      this(prefix, concurrency, retryTimeout, forceTimestamp, checkFirstBytes, false, Key.EMPTY);
+      this(prefix, concurrency, retryTimeout, forceTimestamp, 256 << 20, false, Key.EMPTY);
     }
 
     public Options withOverwrite(boolean allowed) {
@@ -148,12 +138,7 @@ public final class RestoreJob {
     return journal(cluster, retryTimeout).task();
   }
 
-  /// Starts or continues the restore of `source`.
-  public Result run(BackupSource source) {
-    return run(source, "");
-  }
-
-  /// The same, and records the [RestoreTask#givenTime].
+  /// Starts or continues the restore of `source`, and records the [RestoreTask#givenTime].
   public Result run(BackupSource source, String givenTime) {
     var only = options.onlyPrefix();
     return new Run(

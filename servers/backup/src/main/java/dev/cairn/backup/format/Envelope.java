@@ -7,12 +7,12 @@ import dev.cairn.backup.storage.ExternalStorage;
 import dev.cairn.backup.storage.NewerFormatException;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.backup.storage.UnusableDataException;
+import dev.cairn.base.bytes.Crc32c;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.zip.CRC32C;
 
 /// Frames, compresses and checksums every file of a backup.
 ///
@@ -76,7 +76,7 @@ final class Envelope {
                     0,
                     length,
                     levelFor(payload, length));
-    file.putInt(end, crc(file.array(), end));
+    file.putInt(end, Crc32c.of(file.array(), 0, end));
     return Arrays.copyOf(file.array(), end + Integer.BYTES);
   }
 
@@ -114,7 +114,7 @@ final class Envelope {
       throw new UnusableDataException(
           where + " is truncated: it has only " + file.length + " bytes");
     }
-    if (crc(file, end) != checksum(file)) {
+    if (Crc32c.of(file, 0, end) != checksum(file)) {
       throw new UnusableDataException(where + " is truncated or corrupt: checksum mismatch");
     }
     var header = ByteBuffer.wrap(file, MAGIC.length, HEADER_BYTES - MAGIC.length);
@@ -157,11 +157,5 @@ final class Envelope {
         new ZstdInputStreamNoFinalizer(new ByteArrayInputStream(file, HEADER_BYTES, compressed))) {
       return in.setLongMax(WINDOW_LOG_MAX).readNBytes(length + 1);
     }
-  }
-
-  private static int crc(byte[] bytes, int length) {
-    var crc = new CRC32C();
-    crc.update(bytes, 0, length);
-    return (int) crc.getValue();
   }
 }

@@ -53,12 +53,7 @@ public record FullManifest(
       long rawPairs,
       List<FileRef> files,
       @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
-          List<Key> damagedKeys) {
-    /// A segment that lacks nothing.
-    public Segment(KeyRange range, Position position, long rawPairs, List<FileRef> files) {
-      this(range, position, rawPairs, files, List.of());
-    }
-  }
+          List<Key> damagedKeys) {}
 
   /// A keyspace definition of API V2.
   public record Keyspace(int id, String name, String state, Map<String, String> config) {

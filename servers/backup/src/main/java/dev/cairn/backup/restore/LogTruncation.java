@@ -50,12 +50,10 @@ public final class LogTruncation {
   /// Deletes the flushes whose flush ts and contents date from `untilTs` or earlier. Afterwards the
   /// log continues only full backups from `untilTs` on. Throws [StorageException], with nothing
   /// changed, if `untilTs` is after the log's checkpoint.
-  public static Result truncate(ExternalStorage log, long untilTs, boolean dryRun) {
-    return truncate(log, LogBackupIndex.read(log), untilTs, dryRun, List::forEach);
-  }
-
-  /// The same for a caller that has just read the `index` of `log`. `forEach` deletes the files. It
-  /// may run its action on several threads, and returns once all names are done.
+  ///
+  /// @param index that of `log`, just read
+  /// @param forEach deletes the files. It may run its action on several threads, and returns once
+  ///   all names are done.
   public static Result truncate(
       ExternalStorage log,
       LogBackupIndex index,

@@ -36,12 +36,7 @@ public final class RestoreSource implements BackupSource {
   ///   with the values from its end.
   /// @param filter the keys that are needed. Others may then be missing or outdated, so read the
   ///   source through a [FilteredSource].
-  public record Point(long ts, boolean isLatest, KeyFilter filter) {
-    /// For all keys.
-    public Point(long ts, boolean isLatest) {
-      this(ts, isLatest, KeyFilter.ALL);
-    }
-  }
+  public record Point(long ts, boolean isLatest, KeyFilter filter) {}
 
   private RestoreSource(
       FullBackupReader full,
@@ -103,7 +98,7 @@ public final class RestoreSource implements BackupSource {
         new FullBackupReader(full),
         new LogFileReader(log, List::forEach),
         LogBackupIndex.read(log),
-        new Point(ts, false),
+        new Point(ts, false, KeyFilter.ALL),
         scratch,
         partBytes);
   }

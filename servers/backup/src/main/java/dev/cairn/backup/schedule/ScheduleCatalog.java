@@ -70,12 +70,6 @@ public final class ScheduleCatalog {
       long storedBytes,
       @JsonInclude(JsonInclude.Include.NON_DEFAULT) @JsonSetter(nulls = Nulls.AS_EMPTY)
           boolean hasManifestParts) {
-    /// Without manifest parts.
-    public FullEntry(
-        String name, State state, long backupTs, long earliestPoint, long storedBytes) {
-      this(name, state, backupTs, earliestPoint, storedBytes, false);
-    }
-
     public FullEntry with(State changed) {
       return new FullEntry(name, changed, backupTs, earliestPoint, storedBytes, hasManifestParts);
     }
@@ -129,7 +123,14 @@ public final class ScheduleCatalog {
 
   /// Records a full backup that is about to begin at `now`.
   public FullEntry addBackup(long now, RandomSource random) {
-    var entry = new FullEntry(newName("full", now, random), State.UNFINISHED, now, 0, 0);
+    var entry =
+        new FullEntry(
+            newName("full", now, random),
+            State.UNFINISHED,
+            now,
+            0,
+            0,
+            /* hasManifestParts= */ false);
     put(entry);
     return entry;
   }

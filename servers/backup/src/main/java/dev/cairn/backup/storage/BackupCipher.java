@@ -2,6 +2,7 @@ package dev.cairn.backup.storage;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import dev.cairn.base.bytes.Crc32c;
 import dev.cairn.base.env.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,7 +11,6 @@ import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HexFormat;
-import java.util.zip.CRC32C;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
@@ -144,9 +144,7 @@ public final class BackupCipher {
   }
 
   private static int headerChecksum(byte[] object) {
-    var crc = new CRC32C();
-    crc.update(object, VERSION_AT, CHECKSUM_AT - VERSION_AT);
-    return (int) crc.getValue();
+    return Crc32c.of(object, VERSION_AT, CHECKSUM_AT - VERSION_AT);
   }
 
   private static StorageException unavailable(GeneralSecurityException cause) {

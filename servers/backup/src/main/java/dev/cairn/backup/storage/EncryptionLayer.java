@@ -1,26 +1,31 @@
 package dev.cairn.backup.storage;
 
-import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Encrypts the contents of objects, but not their names. Without a cipher, it passes them through
 /// and refuses to read encrypted ones.
-record EncryptionLayer(ExternalStorage storage, @Nullable BackupCipher cipher)
-    implements ExternalStorage {
+final class EncryptionLayer extends ForwardingStorage {
+  private final @Nullable BackupCipher cipher;
+
+  EncryptionLayer(ExternalStorage storage, @Nullable BackupCipher cipher) {
+    super(storage);
+    this.cipher = cipher;
+  }
+
   @Override
   public void write(String name, byte[] data) {
-    storage.write(name, cipher == null ? data : cipher.encrypt(name, data));
+    target().write(name, cipher == null ? data : cipher.encrypt(name, data));
   }
 
   @Override
   public void writeChecked(String name, byte[] data, Runnable check) {
-    storage.writeChecked(name, cipher == null ? data : cipher.encrypt(name, data), check);
+    target().writeChecked(name, cipher == null ? data : cipher.encrypt(name, data), check);
   }
 
   @Override
   public byte @Nullable [] read(String name) {
-    byte[] object = storage.read(name);
+    byte[] object = target().read(name);
     if (object == null) {
       return null;
     }
@@ -35,32 +40,17 @@ record EncryptionLayer(ExternalStorage storage, @Nullable BackupCipher cipher)
   }
 
   @Override
-  public List<String> list(String directory) {
-    return storage.list(directory);
-  }
-
-  @Override
   public void forEachName(String directory, Consumer<String> action) {
-    storage.forEachName(directory, action);
-  }
-
-  @Override
-  public void delete(String name) {
-    storage.delete(name);
+    target().forEachName(directory, action);
   }
 
   @Override
   public void prune(String directory) {
-    storage.prune(directory);
-  }
-
-  @Override
-  public String location() {
-    return storage.location();
+    target().prune(directory);
   }
 
   @Override
   public void close() {
-    storage.close();
+    target().close();
   }
 }

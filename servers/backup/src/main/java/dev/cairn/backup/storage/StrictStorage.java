@@ -9,21 +9,20 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Readers of the backup formats report every [StorageException] as a problem of the data. This
 /// wrapper throws a plain [CairnException] instead, unless the object was read and is unusable.
-public record StrictStorage(ExternalStorage storage) implements ExternalStorage {
-  @Override
-  public void write(String name, byte[] data) {
-    storage.write(name, data);
+public final class StrictStorage extends ForwardingStorage {
+  public StrictStorage(ExternalStorage storage) {
+    super(storage);
   }
 
   @Override
   public void writeChecked(String name, byte[] data, Runnable check) {
-    storage.writeChecked(name, data, check);
+    target().writeChecked(name, data, check);
   }
 
   @Override
   public byte @Nullable [] read(String name) {
     try {
-      return storage.read(name);
+      return target().read(name);
     } catch (UnusableDataException e) {
       throw e;
     } catch (StorageException e) {
@@ -34,7 +33,7 @@ public record StrictStorage(ExternalStorage storage) implements ExternalStorage 
   @Override
   public List<String> list(String directory) {
     try {
-      return storage.list(directory);
+      return target().list(directory);
     } catch (StorageException e) {
       throw unavailable(e);
     }
@@ -43,7 +42,7 @@ public record StrictStorage(ExternalStorage storage) implements ExternalStorage 
   @Override
   public void forEachName(String directory, Consumer<String> action) {
     try {
-      storage.forEachName(directory, action);
+      target().forEachName(directory, action);
     } catch (StorageException e) {
       throw unavailable(e);
     }
@@ -54,22 +53,12 @@ public record StrictStorage(ExternalStorage storage) implements ExternalStorage 
   }
 
   @Override
-  public void delete(String name) {
-    storage.delete(name);
-  }
-
-  @Override
   public void prune(String directory) {
-    storage.prune(directory);
-  }
-
-  @Override
-  public String location() {
-    return storage.location();
+    target().prune(directory);
   }
 
   @Override
   public void close() {
-    storage.close();
+    target().close();
   }
 }

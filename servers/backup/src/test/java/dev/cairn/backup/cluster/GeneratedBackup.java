@@ -45,7 +45,11 @@ final class GeneratedBackup implements ExternalStorage {
       files.add(new FileRef(prefix + i, sample.size(), sample.checksum(), 8192, 8 << 20, false));
     }
     return new Segment(
-        new KeyRange(bound(region), bound(region + 1)), Position.ofSnapshot(1, region), 0, files);
+        new KeyRange(bound(region), bound(region + 1)),
+        Position.ofSnapshot(1, region),
+        0,
+        files,
+        List.of());
   }
 
   private Key bound(int region) {

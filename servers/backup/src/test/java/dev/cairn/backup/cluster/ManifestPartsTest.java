@@ -71,7 +71,7 @@ final class ManifestPartsTest {
             "data/1/%d-%016x-0".formatted(index, files++),
             List.of(new RecordBatch(Position.ZERO, TS, List.of(pair))));
     return new Segment(
-        new KeyRange(bound(index), bound(index + 1)), Position.ZERO, 1, List.of(file));
+        new KeyRange(bound(index), bound(index + 1)), Position.ZERO, 1, List.of(file), List.of());
   }
 
   /// Fills the gaps out of key order, and returns how many segments that took.
@@ -148,7 +148,7 @@ final class ManifestPartsTest {
 
   @Test
   void aSmallBackupKeepsTheReleasedFormat() {
-    builder.add(new Segment(KeyRange.ALL, Position.ZERO, 0, List.of()), RawFormat.V1);
+    builder.add(new Segment(KeyRange.ALL, Position.ZERO, 0, List.of(), List.of()), RawFormat.V1);
     finish();
     assertThat(JsonFile.read(storage, FullManifest.NAME, ReleasedManifest.class).segments())
         .hasSize(1);

@@ -48,7 +48,7 @@ final class JsonFileTest {
   @Test
   void aFullManifestKeepsItsFormat() {
     var keyspace = new FullManifest.Keyspace(4, "k", "ENABLED", Map.of("a", "b"));
-    var segment = new FullManifest.Segment(RANGE, POSITION, 5, FILES);
+    var segment = new FullManifest.Segment(RANGE, POSITION, 5, FILES, List.of());
     assertFormat(
         new FullManifest(1, RawFormat.V2, 2, 3, List.of(keyspace), List.of(segment), List.of()),
         """

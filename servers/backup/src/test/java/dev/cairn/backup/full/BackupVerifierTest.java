@@ -35,7 +35,7 @@ final class BackupVerifierTest {
   private Segment segment(String start, String end, BackupRecord... records) {
     var batch = new RecordBatch(POSITION, BACKUP_TS, List.of(records));
     var file = RecordFile.write(storage, "data/" + start + "-" + end, List.of(batch));
-    return new Segment(range(start, end), POSITION, 0, List.of(file));
+    return new Segment(range(start, end), POSITION, 0, List.of(file), List.of());
   }
 
   private List<String> verify(Segment... segments) {

@@ -82,7 +82,7 @@ final class BackupFixture {
     var file =
         RecordFile.write(full, "data/" + files++, List.of(new RecordBatch(position, 0, records)));
     long rawPairs = records.stream().filter(BackupRecord.Raw.class::isInstance).count();
-    return new Segment(range, position, rawPairs, List.of(file));
+    return new Segment(range, position, rawPairs, List.of(file), List.of());
   }
 
   Segment segment(KeyRange range, BackupRecord... records) {

@@ -119,7 +119,7 @@ final class IncompleteLogTest {
               backup.full,
               backup.log,
               LogBackupIndex.read(backup.log),
-              new RestoreSource.Point(140, true),
+              new RestoreSource.Point(140, true, KeyFilter.ALL),
               scratch,
               List::forEach);
       assertThat(BackupFixture.readAll(source)).containsExactly("a/default=2");
@@ -138,7 +138,7 @@ final class IncompleteLogTest {
               backup.full,
               backup.log,
               LogBackupIndex.read(backup.log),
-              new RestoreSource.Point(105, true),
+              new RestoreSource.Point(105, true, KeyFilter.ALL),
               scratch,
               List::forEach);
       assertThat(BackupFixture.readAll(source)).containsExactly("a/default=1", "t@103=1");

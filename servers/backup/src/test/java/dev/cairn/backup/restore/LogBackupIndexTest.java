@@ -85,7 +85,7 @@ final class LogBackupIndexTest {
               backup.full,
               backup.log,
               index,
-              new RestoreSource.Point(index.checkpoint(), false),
+              new RestoreSource.Point(index.checkpoint(), false, KeyFilter.ALL),
               scratch,
               LogIndexReader::fetchAll);
       assertThat(source.timestamp()).isEqualTo(207);

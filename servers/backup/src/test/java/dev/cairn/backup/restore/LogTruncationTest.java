@@ -25,11 +25,11 @@ final class LogTruncationTest {
     var before = backup.log.list("");
     var expected = new LogTruncation.Result(100, 1, 1, old.files().getFirst().size(), 0);
 
-    assertThat(LogTruncation.truncate(backup.log, 100, true)).isEqualTo(expected);
+    assertThat(TestTruncation.truncate(backup.log, 100, true)).isEqualTo(expected);
     assertThat(backup.log.list("")).isEqualTo(before);
     assertThat(LogBackupIndex.read(backup.log).header().truncatedTs()).isZero();
 
-    assertThat(LogTruncation.truncate(backup.log, 100, false)).isEqualTo(expected);
+    assertThat(TestTruncation.truncate(backup.log, 100, false)).isEqualTo(expected);
     assertThat(backup.log.list(""))
         .containsExactly(kept.files().getFirst().name(), kept.objectName(), LogHeader.NAME);
     assertThat(LogBackupIndex.read(backup.log).gaps()).isEmpty();
@@ -44,7 +44,7 @@ final class LogTruncationTest {
 
     assertThat(summary.checkpoint()).isEqualTo(120);
     assertThat(LogTruncation.truncate(backup.log, summary, 110, true, List::forEach))
-        .isEqualTo(LogTruncation.truncate(backup.log, 110, true));
+        .isEqualTo(TestTruncation.truncate(backup.log, 110, true));
     assertThat(LogInspection.lastLoss(backup.log, summary)).isZero();
     backup.log.delete(incomplete.files().getFirst().name());
     assertThat(LogInspection.lastLoss(backup.log, summary)).isEqualTo(110);
@@ -78,7 +78,7 @@ final class LogTruncationTest {
     backup.flush(1, 100);
     backup.log.failAfter(0);
 
-    assertThatThrownBy(() -> LogTruncation.truncate(backup.log, 101, false))
+    assertThatThrownBy(() -> TestTruncation.truncate(backup.log, 101, false))
         .hasMessageContainingAll("after its checkpoint", "TSO 100");
   }
 
@@ -86,8 +86,8 @@ final class LogTruncationTest {
   void neitherTheCheckpointNorTheTruncationPointGoesBack() {
     backup.flush(1, 100);
 
-    LogTruncation.truncate(backup.log, 100, false);
-    LogTruncation.truncate(backup.log, 50, false);
+    TestTruncation.truncate(backup.log, 100, false);
+    TestTruncation.truncate(backup.log, 50, false);
 
     var index = LogBackupIndex.read(backup.log);
     assertThat(index.flushes()).isEmpty();
@@ -104,7 +104,7 @@ final class LogTruncationTest {
       crashed.fullBackup();
       var kept = crashed.flush(1, 200, entry(101, 150, raw("a", "1")));
       crashed.log.failAfter(step);
-      assertThatThrownBy(() -> LogTruncation.truncate(crashed.log, 100, false))
+      assertThatThrownBy(() -> TestTruncation.truncate(crashed.log, 100, false))
           .hasMessage("injected failure");
       crashed.log.failAfter(Integer.MAX_VALUE);
 
@@ -115,7 +115,7 @@ final class LogTruncationTest {
           .flushes()
           .forEach(
               flush -> assertThat(crashed.log.list("")).contains(flush.files().getFirst().name()));
-      LogTruncation.truncate(crashed.log, 100, false);
+      TestTruncation.truncate(crashed.log, 100, false);
       assertThat(crashed.log.list(""))
           .containsExactly(kept.files().getFirst().name(), kept.objectName(), LogHeader.NAME);
     }
@@ -130,12 +130,12 @@ final class LogTruncationTest {
     int capacity = backup.log.list("").size();
 
     backup.log.objectsMax = 0;
-    assertThatThrownBy(() -> LogTruncation.truncate(backup.log, 100, false))
+    assertThatThrownBy(() -> TestTruncation.truncate(backup.log, 100, false))
         .hasMessage("no space left");
     assertThat(backup.restore(200)).containsExactly("a/default=1");
 
     backup.log.objectsMax = capacity;
-    LogTruncation.truncate(backup.log, 100, false);
+    TestTruncation.truncate(backup.log, 100, false);
     assertThat(backup.log.list(""))
         .containsExactly(kept.files().getFirst().name(), kept.objectName(), LogHeader.NAME);
   }
@@ -146,11 +146,11 @@ final class LogTruncationTest {
     var images = List.of(new FlushManifest.Image(KeyRange.ALL, Position.ZERO, 40));
     backup.publish(1, 50, files, images, List.of());
     backup.flush(2, 200);
-    assertThat(LogTruncation.truncate(backup.log, 100, false).flushes()).isZero();
+    assertThat(TestTruncation.truncate(backup.log, 100, false).flushes()).isZero();
 
     backup.publish(1, 210, files, images, List.of());
 
-    assertThat(LogTruncation.truncate(backup.log, 100, false).flushes()).isOne();
+    assertThat(TestTruncation.truncate(backup.log, 100, false).flushes()).isOne();
     assertThat(backup.log.list("")).contains(files.getFirst().name());
   }
 
@@ -176,7 +176,7 @@ final class LogTruncationTest {
     backup.flush(4, 40);
     backup.log.write("log/data/1/notes", new byte[1]);
 
-    assertThat(LogTruncation.truncate(backup.log, 100, false).leftovers()).isOne();
+    assertThat(TestTruncation.truncate(backup.log, 100, false).leftovers()).isOne();
 
     assertThat(backup.log.list(""))
         .doesNotContain(abandoned)
@@ -197,7 +197,7 @@ final class LogTruncationTest {
     JsonFile.write(backup.log, first.objectName(), new Newer(2));
     var before = backup.log.list("");
 
-    assertThatThrownBy(() -> LogTruncation.truncate(backup.log, 110, false))
+    assertThatThrownBy(() -> TestTruncation.truncate(backup.log, 110, false))
         .isInstanceOf(NewerFormatException.class);
     assertThatThrownBy(() -> KnownFormat.requireOfLog(backup.log, List::forEach))
         .isInstanceOf(NewerFormatException.class);

@@ -126,7 +126,7 @@ final class LostManifestsTest {
     backup.restart(1);
     var current = backup.inventory(60, backup.flush(1, 200));
 
-    LogTruncation.truncate(backup.log, 100, false);
+    TestTruncation.truncate(backup.log, 100, false);
 
     assertThat(backup.log.list(LogInventory.DIRECTORY)).containsExactly(current.objectName());
     assertThat(LogInspection.of(backup.log, LogBackupIndex.read(backup.log)).isIntact()).isTrue();

@@ -280,6 +280,6 @@ final class ModelCluster {
 
   /// Truncates the log as far as the full backup allows.
   void truncate() {
-    LogTruncation.truncate(backup.log, Math.min(backupTs, checkpoint()), false);
+    TestTruncation.truncate(backup.log, Math.min(backupTs, checkpoint()), false);
   }
 }

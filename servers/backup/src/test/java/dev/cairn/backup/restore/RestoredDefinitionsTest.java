@@ -55,7 +55,7 @@ final class RestoredDefinitionsTest {
     logGroups(10, 20, "first");
     logGroups(30, 40, "second");
     LogEvents.DESTROYED.write(backup.log, 50, new DestroyedRange(KeyRange.ALL, 50));
-    var _ = LogTruncation.truncate(backup.log, 90, false);
+    var _ = TestTruncation.truncate(backup.log, 90, false);
 
     assertThat(LogEvents.DEFINITIONS.list(backup.log)).containsExactly(40L);
     assertThat(LogEvents.DESTROYED.list(backup.log)).isEmpty();

@@ -21,7 +21,12 @@ final class ScheduleHistoriesTest {
     new ScheduleCatalog(root, id)
         .put(
             new ScheduleCatalog.FullEntry(
-                "full-20260101T000000Z-%08x".formatted(ts), state, ts, ts, 0));
+                "full-20260101T000000Z-%08x".formatted(ts),
+                state,
+                ts,
+                ts,
+                0,
+                /* hasManifestParts= */ false));
   }
 
   private void backUp(long id, long ts) {

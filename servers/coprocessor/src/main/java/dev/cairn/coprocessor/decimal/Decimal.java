@@ -3,7 +3,6 @@ package dev.cairn.coprocessor.decimal;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.math.RoundingMode;
-import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /// An immutable DECIMAL value. Values that are equal as numbers are equal.
@@ -67,15 +66,6 @@ public final class Decimal implements Comparable<Decimal> {
       throw new IllegalArgumentException("too many digits for a DECIMAL: " + value);
     }
     return create(value, width, scale, scale);
-  }
-
-  /// Parses text that is known to be a number. [DecimalParser] takes any text.
-  public static Decimal parse(String text) {
-    var parsed = DecimalParser.parse(text.getBytes(StandardCharsets.UTF_8));
-    if (parsed.loss() != Inexact.Loss.NONE) {
-      throw new NumberFormatException("not a DECIMAL: " + text);
-    }
-    return parsed.value();
   }
 
   /// The greatest value of `DECIMAL(precision, scale)`.

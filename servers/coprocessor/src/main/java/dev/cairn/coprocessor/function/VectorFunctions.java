@@ -23,22 +23,17 @@ final class VectorFunctions {
   private VectorFunctions() {}
 
   static void register(FunctionTable table) {
-    table.add("vec_dims", ScalarFuncSig.VecDimsSig, VectorFunctions::dimensions);
-    table.add("vec_as_text", ScalarFuncSig.VecAsTextSig, VectorFunctions::asText);
-    table.add("vec_l2_norm", ScalarFuncSig.VecL2NormSig, VectorFunctions::norm);
-    table.add("vec_l1_distance", ScalarFuncSig.VecL1DistanceSig, distance(VectorMath::l1Distance));
-    table.add("vec_l2_distance", ScalarFuncSig.VecL2DistanceSig, distance(VectorMath::l2Distance));
+    table.add(ScalarFuncSig.VecDimsSig, VectorFunctions::dimensions);
+    table.add(ScalarFuncSig.VecAsTextSig, VectorFunctions::asText);
+    table.add(ScalarFuncSig.VecL2NormSig, VectorFunctions::norm);
+    table.add(ScalarFuncSig.VecL1DistanceSig, distance(VectorMath::l1Distance));
+    table.add(ScalarFuncSig.VecL2DistanceSig, distance(VectorMath::l2Distance));
+    table.add(ScalarFuncSig.VecCosineDistanceSig, distance(VectorMath::cosineDistance));
     table.add(
-        "vec_cosine_distance",
-        ScalarFuncSig.VecCosineDistanceSig,
-        distance(VectorMath::cosineDistance));
-    table.add(
-        "vec_negative_inner_product",
         ScalarFuncSig.VecNegativeInnerProductSig,
         distance((left, right) -> -VectorMath.innerProduct(left, right)));
-    table.add("cast", ScalarFuncSig.CastVectorFloat32AsString, VectorFunctions::castToString);
-    table.add(
-        "cast", ScalarFuncSig.CastVectorFloat32AsVectorFloat32, VectorFunctions::castToVector);
+    table.add(ScalarFuncSig.CastVectorFloat32AsString, VectorFunctions::castToString);
+    table.add(ScalarFuncSig.CastVectorFloat32AsVectorFloat32, VectorFunctions::castToVector);
   }
 
   private static Expression dimensions(Call call) {

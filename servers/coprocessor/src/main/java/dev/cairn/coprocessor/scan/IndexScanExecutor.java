@@ -9,7 +9,7 @@ import java.util.List;
 import kvproto.tipb.IndexScan;
 
 /// Reads the entries of an index.
-public final class IndexScanExecutor extends DecodingScan {
+public final class IndexScanExecutor extends ScanExecutor {
   public IndexScanExecutor(
       IndexScan scan, List<KeyRange> ranges, KvSource source, EvalContext context) {
     this(

@@ -9,7 +9,7 @@ import java.util.List;
 import kvproto.tipb.TableScan;
 
 /// Reads the rows of a table.
-public final class TableScanExecutor extends DecodingScan {
+public final class TableScanExecutor extends ScanExecutor {
   public TableScanExecutor(
       TableScan scan, List<KeyRange> ranges, KvSource source, EvalContext context) {
     super(

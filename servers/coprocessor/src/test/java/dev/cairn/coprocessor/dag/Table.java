@@ -10,7 +10,7 @@ import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.coprocessor.codec.DatumWriter;
 import dev.cairn.coprocessor.column.Column;
 import dev.cairn.coprocessor.context.TestContexts;
-import dev.cairn.coprocessor.decimal.Decimal;
+import dev.cairn.coprocessor.decimal.TestDecimals;
 import dev.cairn.coprocessor.storage.KvCursor;
 import dev.cairn.coprocessor.storage.KvSource;
 import dev.cairn.coprocessor.type.SqlType;
@@ -85,7 +85,7 @@ final class Table implements KvSource {
     switch (type.evalType()) {
       case INT -> column.setLong(0, new BigInteger(text).longValue());
       case REAL -> column.setDouble(0, Double.parseDouble(text));
-      case DECIMAL -> column.setDecimal(0, Decimal.parse(text));
+      case DECIMAL -> column.setDecimal(0, TestDecimals.parse(text));
       default -> column.setBytes(0, text.getBytes(StandardCharsets.UTF_8));
     }
     return column;

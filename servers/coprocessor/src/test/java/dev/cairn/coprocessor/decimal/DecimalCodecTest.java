@@ -23,7 +23,7 @@ class DecimalCodecTest {
     "0, 0, -1, 010080"
   })
   void theStoredFormHasGroupsOfNineDigits(String value, int precision, int scale, String hex) {
-    var bytes = DecimalCodec.encode(Decimal.parse(value), precision, scale);
+    var bytes = DecimalCodec.encode(TestDecimals.parse(value), precision, scale);
     assertThat(HexFormat.of().formatHex(bytes)).isEqualTo(hex);
     assertThat(DecimalCodec.decode(bytes, 0)).hasToString(value);
   }
@@ -57,13 +57,14 @@ class DecimalCodecTest {
 
   @Test
   void digitsBeyondTheGreatestScaleAreRounded() {
-    var bytes = DecimalCodec.encode(Decimal.parse("-9." + "9".repeat(31)), 0, -1);
+    var bytes = DecimalCodec.encode(TestDecimals.parse("-9." + "9".repeat(31)), 0, -1);
     assertThat(DecimalCodec.decode(bytes, 0)).hasToString("-10." + "0".repeat(30));
   }
 
   @Test
   void digitsThatAreRoundedAwayDoNotCountInThePrecision() {
-    var bytes = DecimalCodec.encode(Decimal.parse("1".repeat(33) + "." + "6".repeat(45)), 0, -1);
+    var bytes =
+        DecimalCodec.encode(TestDecimals.parse("1".repeat(33) + "." + "6".repeat(45)), 0, -1);
     assertThat(bytes).startsWith(63, 30);
     assertThat(DecimalCodec.decode(bytes, 0))
         .hasToString("1".repeat(33) + "." + "6".repeat(29) + "7");
@@ -72,7 +73,7 @@ class DecimalCodecTest {
   @Test
   void aChunkAlignsWordsAtThePoint() {
     var out = ByteBuffer.allocate(DecimalCodec.CHUNK_BYTES).order(ByteOrder.LITTLE_ENDIAN);
-    DecimalCodec.writeChunk(Decimal.parse("-3000000004.05"), out);
+    DecimalCodec.writeChunk(TestDecimals.parse("-3000000004.05"), out);
     assertThat(out.array()).startsWith(10, 2, 2, 1);
     assertThat(List.of(out.getInt(4), out.getInt(8), out.getInt(12), out.getInt(16)))
         .containsExactly(3, 4, 50_000_000, 0);

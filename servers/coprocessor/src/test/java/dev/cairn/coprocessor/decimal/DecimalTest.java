@@ -53,8 +53,8 @@ class DecimalTest {
 
   @Test
   void aLongProductDropsTheLastWordOfAFactor() {
-    var power = Decimal.parse("100000000." + "0".repeat(30));
-    var thirds = Decimal.parse("1." + "3".repeat(30));
+    var power = TestDecimals.parse("100000000." + "0".repeat(30));
+    var thirds = TestDecimals.parse("1." + "3".repeat(30));
     assertThat(power.multiply(thirds)).hasToString("133333333." + "3".repeat(19) + "0".repeat(11));
   }
 
@@ -86,7 +86,8 @@ class DecimalTest {
   @Test
   void aProductBelowItsScaleKeepsItsSign() {
     var product =
-        Decimal.parse("-0." + "0".repeat(29) + "1").multiply(Decimal.parse("0.000000001"));
+        TestDecimals.parse("-0." + "0".repeat(29) + "1")
+            .multiply(TestDecimals.parse("0.000000001"));
     assertThat(product.toFullString()).isEqualTo("-0." + "0".repeat(31));
     assertThat(product)
         .isLessThan(Decimal.of(0))
@@ -98,7 +99,7 @@ class DecimalTest {
 
   @Test
   void aNegativeProductJustBeyondItsScaleKeepsItsSignAsText() {
-    assertThat(Decimal.parse("1e-30").multiply(Decimal.parse("-0.02")).toFullString())
+    assertThat(TestDecimals.parse("1e-30").multiply(TestDecimals.parse("-0.02")).toFullString())
         .isEqualTo("-0." + "0".repeat(31));
   }
 }

@@ -7,7 +7,7 @@ import dev.cairn.coprocessor.column.Rows;
 import dev.cairn.coprocessor.context.EvalContext;
 import dev.cairn.coprocessor.context.SqlException;
 import dev.cairn.coprocessor.context.TestContexts;
-import dev.cairn.coprocessor.decimal.Decimal;
+import dev.cairn.coprocessor.decimal.TestDecimals;
 import dev.cairn.coprocessor.expression.Call;
 import dev.cairn.coprocessor.expression.Constant;
 import dev.cairn.coprocessor.expression.Expression;
@@ -70,7 +70,7 @@ public final class Calls {
   }
 
   public static Constant decimal(String value) {
-    return new Constant(DECIMAL, column -> column.setDecimal(0, Decimal.parse(value)));
+    return new Constant(DECIMAL, column -> column.setDecimal(0, TestDecimals.parse(value)));
   }
 
   public static Constant text(String value) {

@@ -4,7 +4,6 @@ import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.cairn.coprocessor.expression.FunctionTable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,8 +28,7 @@ final class SqlFunctionsPageTest {
 
   @Test
   void pageIsUpToDate() throws IOException {
-    var implemented =
-        Functions.TABLE.entries().stream().map(FunctionTable.Entry::signature).collect(toSet());
+    var implemented = Functions.TABLE.signatures();
     var page =
         Files.readString(TEMPLATE)
             .replace("{missing}", missing(pushed(), implemented))
@@ -41,7 +39,8 @@ final class SqlFunctionsPageTest {
     }
     assertThat(Files.readString(PAGE))
         .withFailMessage(
-            "docs/reference/sql-functions.md is out of date: run this test with -D%s=true to rewrite it",
+            "docs/reference/sql-functions.md is out of date: run this test with -D%s=true to"
+                + " rewrite it",
             UPDATE_PROPERTY)
         .isEqualTo(page);
   }

@@ -15,11 +15,6 @@ public record KeyFormat(
     RawFormat format, int keyBytesMax, HiddenPairs hidden, BooleanSupplier allowsLevel4) {
   private static final int KEYSPACE_BYTES = 4;
 
-  /// For a store without hidden pairs, at the latest format level.
-  public KeyFormat(RawFormat format, int keyBytesMax) {
-    this(format, keyBytesMax, HiddenPairs.NONE, () -> true);
-  }
-
   int prefixBytes() {
     return format == RawFormat.V2 ? KEYSPACE_BYTES : 0;
   }

@@ -49,7 +49,7 @@ public final class TestRegion implements ReplicatedKv, RegionView, Loops.Pool {
   private final KeyFormat keys;
 
   public TestRegion(RawFormat format) {
-    keys = new KeyFormat(format, 100);
+    keys = new KeyFormat(format, 100, HiddenPairs.NONE, () -> true);
     scheduler =
         new FunctionScheduler(
             this,

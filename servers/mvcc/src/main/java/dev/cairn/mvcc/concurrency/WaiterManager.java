@@ -84,11 +84,6 @@ public final class WaiterManager {
   /// @param isFirstLock whether the waiter holds no lock yet, and so cannot be part of a cycle
   /// @param tag the waiting request's `resource_group_tag`, by which TiDB finds its statement
   public record Edge(long waiter, long holder, Key key, boolean isFirstLock, ByteString tag) {
-    /// For a waiter that may hold locks.
-    public Edge(long waiter, long holder, Key key) {
-      this(waiter, holder, key, false, ByteString.EMPTY);
-    }
-
     /// Ignores the tag.
     private boolean isSameWait(Edge other) {
       return waiter == other.waiter && holder == other.holder && key.equals(other.key);

@@ -5,6 +5,7 @@ import static dev.cairn.mvcc.gc.GarbageIndex.NEVER;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.MemComparable;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.replicated.GcSafePoints;
 import dev.cairn.mvcc.record.StoredKeys;
 import java.util.SortedMap;
@@ -73,7 +74,7 @@ final class ChangedKeys {
   long lowestTsIn(KeyRange range) {
     long lowest = NEVER;
     for (var span : in(range).values()) {
-      lowest = GarbageIndex.earlier(lowest, span.lowestTs());
+      lowest = Timestamps.min(lowest, span.lowestTs());
     }
     return lowest;
   }

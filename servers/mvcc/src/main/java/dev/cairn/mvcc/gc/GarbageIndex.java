@@ -97,7 +97,7 @@ public final class GarbageIndex {
   public synchronized List<SavedSpan> save() {
     var saved = new ArrayList<SavedSpan>(spans.size());
     for (var span : spans.values()) {
-      long dueTs = earlier(span.lowestTs(), changedKeys.lowestTsIn(span.range));
+      long dueTs = Timestamps.min(span.lowestTs(), changedKeys.lowestTsIn(span.range));
       saved.add(new SavedSpan(span.range.start(), dueTs, span.records, span.writes));
     }
     return saved;
@@ -206,7 +206,7 @@ public final class GarbageIndex {
     cutAt(range.end());
     long writtenTs = NEVER;
     for (var span : List.copyOf(overlapping(range))) {
-      writtenTs = earlier(writtenTs, span.writtenTs);
+      writtenTs = Timestamps.min(writtenTs, span.writtenTs);
       remove(span);
     }
     add(new GarbageSpan(range, result.records(), result.newRecords(), result.dueTs(), writtenTs));
@@ -299,10 +299,6 @@ public final class GarbageIndex {
     bytes -= SPAN_BYTES + span.range.start().length();
   }
 
-  static long earlier(long one, long other) {
-    return Timestamps.isAfter(one, other) ? other : one;
-  }
-
   /// Remembers spans instead of keys, because an ingested file has millions of keys, in order.
   private final class WritePutListener implements PutListener {
     private final UnaryOperator<byte[]> toVersion;
@@ -344,7 +340,7 @@ public final class GarbageIndex {
     }
 
     void add(byte[] version) {
-      lowestTs = earlier(lowestTs, StoredKeys.timestamp(version));
+      lowestTs = Timestamps.min(lowestTs, StoredKeys.timestamp(version));
       if (++count <= KEYS_PER_SPAN) {
         firstVersions.add(version);
       }

@@ -1,7 +1,6 @@
 package dev.cairn.mvcc.gc;
 
 import static dev.cairn.mvcc.gc.GarbageIndex.NEVER;
-import static dev.cairn.mvcc.gc.GarbageIndex.earlier;
 
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.MemComparable;
@@ -40,7 +39,7 @@ final class GarbageSpan {
 
   /// A lower bound on the safe points at which the range holds garbage.
   long lowestTs() {
-    return earlier(dueTs, writtenTs);
+    return Timestamps.min(dueTs, writtenTs);
   }
 
   /// Whether only a small part of the records can be garbage.
@@ -64,7 +63,7 @@ final class GarbageSpan {
   }
 
   void onWrite(long timestamp) {
-    writtenTs = earlier(writtenTs, timestamp);
+    writtenTs = Timestamps.min(writtenTs, timestamp);
   }
 
   void beginScan() {
@@ -82,7 +81,7 @@ final class GarbageSpan {
         new KeyRange(range.start(), right.range.end()),
         records + right.records,
         writes + right.writes,
-        earlier(dueTs, right.dueTs),
-        earlier(writtenTs, right.writtenTs));
+        Timestamps.min(dueTs, right.dueTs),
+        Timestamps.min(writtenTs, right.writtenTs));
   }
 }

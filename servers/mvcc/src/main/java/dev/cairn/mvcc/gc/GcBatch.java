@@ -2,6 +2,7 @@ package dev.cairn.mvcc.gc;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.replicated.GcSafePoints;
@@ -99,7 +100,7 @@ record GcBatch(
         // Otherwise each insert into a full span would split off a tiny one.
         var last = spans.removeLast();
         start = last.range().start();
-        dueTs = GarbageIndex.earlier(dueTs, last.dueTs());
+        dueTs = Timestamps.min(dueTs, last.dueTs());
         count += last.records();
         newRecords += last.newRecords();
       }

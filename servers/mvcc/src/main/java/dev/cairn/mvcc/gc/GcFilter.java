@@ -104,7 +104,7 @@ final class GcFilter {
     }
     long timestamp = StoredKeys.timestamp(version);
     if (Timestamps.isAfter(timestamp, safePoint)) {
-      dueTs = GarbageIndex.earlier(dueTs, timestamp);
+      dueTs = Timestamps.min(dueTs, timestamp);
       newRecords++;
       return true;
     }
@@ -126,7 +126,7 @@ final class GcFilter {
     }
     var fence = record.gcFence();
     if (fence != null && fence != 0) {
-      dueTs = GarbageIndex.earlier(dueTs, fence);
+      dueTs = Timestamps.min(dueTs, fence);
     }
     return true;
   }

@@ -85,10 +85,6 @@ public final class GcRunner implements AutoCloseable {
       Loop loop,
       FormatGate format) {}
 
-  public GcRunner(Dependencies dependencies) {
-    this(dependencies, () -> 1);
-  }
-
   /// @param batchesPerPause how fast to scan at the moment; at least 1
   public GcRunner(Dependencies dependencies, IntSupplier batchesPerPause) {
     this.batchesPerPause = batchesPerPause;

@@ -142,14 +142,14 @@ public final class ResolvedTsAdvancer implements AutoCloseable {
     var leaderViews = dependencies.leaderViews().get();
     dependencies.pessimisticLocks().retainRegions(leaderViews);
     if (leaderViews.isEmpty()) {
-      report(ResolvedTsRound.min(pdTs, dependencies.replicaSafeTs().getAsLong()));
+      report(Timestamps.min(pdTs, dependencies.replicaSafeTs().getAsLong()));
       return INTERVAL;
     }
     try {
       dependencies.concurrencyManager().syncMaxTs(pdTs);
       var byRegion = computeResolvedTs(leaderViews, pdTs);
       dependencies.regionListener().accept(byRegion);
-      report(byRegion.values().stream().reduce(pdTs, ResolvedTsRound::min));
+      report(byRegion.values().stream().reduce(pdTs, Timestamps::min));
       var interval = interval(leaderViews);
       corruptionLogged = false;
       return interval;

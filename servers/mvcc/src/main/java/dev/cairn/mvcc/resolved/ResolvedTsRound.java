@@ -54,7 +54,7 @@ public final class ResolvedTsRound {
     /// @param oldestStored the lowest start ts of the stored locks in `range` that match the
     ///   filter, as of a moment after the in-memory locks were read
     public long resolve(KeyRange range, long oldestStored) {
-      long resolved = min(now, oldestStored);
+      long resolved = Timestamps.min(now, oldestStored);
       for (var lock : within(locks, range)) {
         resolved = limit(resolved, lock);
       }
@@ -63,10 +63,7 @@ public final class ResolvedTsRound {
 
     /// Reads the stored locks from the engine. A corrupt one can never commit, so it does not
     /// count.
-    public long resolve(KeyRange range, Reads reads, PairClassifier classifier) {
-      return resolve(range, reads, classifier, Set.of());
-    }
-
+    ///
     /// @param ignored the start ts of transactions whose stored locks do not count either
     public long resolve(KeyRange range, Reads reads, PairClassifier classifier, Set<Long> ignored) {
       long oldest = Timestamps.MAX;
@@ -91,7 +88,7 @@ public final class ResolvedTsRound {
     long limited = timestamp;
     for (var holder : lock.holders()) {
       if (filter.matches(holder) && !ignored.contains(holder.startTs())) {
-        limited = min(limited, holder.startTs());
+        limited = Timestamps.min(limited, holder.startTs());
       }
     }
     return limited;
@@ -103,9 +100,5 @@ public final class ResolvedTsRound {
             ? locks.tailMap(range.start())
             : locks.subMap(range.start(), range.end()))
         .values();
-  }
-
-  static long min(long one, long other) {
-    return Timestamps.isAfter(one, other) ? other : one;
   }
 }

@@ -2,6 +2,7 @@ package dev.cairn.mvcc.concurrency;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.testing.ManualClock;
 import dev.cairn.mvcc.concurrency.WaiterManager.Edge;
@@ -14,7 +15,7 @@ final class WaitForGraphTest {
   private final WaitForGraph graph = new WaitForGraph(clock, Duration.ofSeconds(1));
 
   private static Edge edge(long waiter, long holder) {
-    return new Edge(waiter, holder, Key.of(new byte[] {(byte) holder}));
+    return new Edge(waiter, holder, Key.of(new byte[] {(byte) holder}), false, ByteString.EMPTY);
   }
 
   private String waits(long waiter, long holder) {

@@ -33,7 +33,8 @@ final class GcRunnerTest {
               INTERVAL,
               () -> CompletableFuture.completedFuture(new GcSafePoints(safePoint, keyspaces)),
               loop,
-              () -> FormatLevel.LEVEL_1));
+              () -> FormatLevel.LEVEL_1),
+          () -> 1);
 
   GcRunnerTest() {
     sweep.start();

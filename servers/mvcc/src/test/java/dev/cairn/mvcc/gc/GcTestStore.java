@@ -49,7 +49,8 @@ final class GcTestStore implements ReplicatedKv {
                 INTERVAL,
                 () -> CompletableFuture.completedFuture(safePoints),
                 loop,
-                () -> FormatLevel.LEVEL_1));
+                () -> FormatLevel.LEVEL_1),
+            () -> 1);
     runner.start();
     splitAt(List.of());
   }

@@ -31,7 +31,8 @@ final class LongGcRoundTest {
               INTERVAL,
               () -> CompletableFuture.completedFuture(GcSafePoints.of(safePoint)),
               loop,
-              () -> FormatLevel.LEVEL_1));
+              () -> FormatLevel.LEVEL_1),
+          () -> 1);
 
   @BeforeEach
   void beginRound() {

@@ -16,6 +16,7 @@ import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.PairClassifier;
 import dev.cairn.mvcc.record.SharedLock;
 import dev.cairn.mvcc.record.StoredKeys;
+import java.util.Set;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,7 +52,7 @@ final class ResolvedTsRoundTest {
   }
 
   private long resolve(LockFilter filter) {
-    return readMemoryLocks(filter).resolve(KeyRange.ALL, engine, CLASSIFIER);
+    return readMemoryLocks(filter).resolve(KeyRange.ALL, engine, CLASSIFIER, Set.of());
   }
 
   @ParameterizedTest
@@ -86,7 +87,7 @@ final class ResolvedTsRoundTest {
               70,
               earliest -> lock(Lock.Kind.PUT, 70).toBuilder().minCommitTs(earliest).build());
 
-      assertThat(memoryLocks.resolve(KeyRange.ALL, engine, CLASSIFIER))
+      assertThat(memoryLocks.resolve(KeyRange.ALL, engine, CLASSIFIER, Set.of()))
           .isEqualTo(NOW)
           .isLessThan(late.minCommitTs());
     }
@@ -111,11 +112,14 @@ final class ResolvedTsRoundTest {
       guard.put(key("a"), 70, _ -> lock(Lock.Kind.PUT, 70));
       var memoryLocks = readMemoryLocks(LockFilter.PREWRITES);
 
-      assertThat(memoryLocks.resolve(new KeyRange(Key.EMPTY, key("m")), engine, CLASSIFIER))
+      assertThat(
+              memoryLocks.resolve(new KeyRange(Key.EMPTY, key("m")), engine, CLASSIFIER, Set.of()))
           .isEqualTo(70);
-      assertThat(memoryLocks.resolve(new KeyRange(key("m"), key("x")), engine, CLASSIFIER))
+      assertThat(
+              memoryLocks.resolve(new KeyRange(key("m"), key("x")), engine, CLASSIFIER, Set.of()))
           .isEqualTo(NOW);
-      assertThat(memoryLocks.resolve(new KeyRange(key("x"), Key.EMPTY), engine, CLASSIFIER))
+      assertThat(
+              memoryLocks.resolve(new KeyRange(key("x"), Key.EMPTY), engine, CLASSIFIER, Set.of()))
           .isEqualTo(60);
     }
   }

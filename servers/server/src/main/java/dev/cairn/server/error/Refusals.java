@@ -142,7 +142,7 @@ public final class Refusals {
     return null;
   }
 
-  private static KvPair failedPair(KeyError error) {
+  public static KvPair failedPair(KeyError error) {
     return KvPair.newBuilder().setError(error).build();
   }
 

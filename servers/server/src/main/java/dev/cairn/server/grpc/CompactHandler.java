@@ -7,6 +7,7 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Compaction;
 import dev.cairn.engine.Engine;
+import dev.cairn.server.handler.UnaryCalls;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.SortedMap;
@@ -133,8 +134,7 @@ public final class CompactHandler implements AutoCloseable {
 
   private static void respond(ServerCallStreamObserver<CompactResponse> observer, Status status) {
     if (status.isOk()) {
-      observer.onNext(CompactResponse.getDefaultInstance());
-      observer.onCompleted();
+      UnaryCalls.respond(observer, CompactResponse.getDefaultInstance());
     } else {
       observer.onError(status.asRuntimeException());
     }

@@ -3,6 +3,7 @@ package dev.cairn.server.grpc;
 import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.concurrency.WaitForGraph;
 import dev.cairn.mvcc.concurrency.WaiterManager;
+import dev.cairn.server.handler.UnaryCalls;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -31,8 +32,8 @@ public final class DeadlockService extends DeadlockGrpc.DeadlockImplBase {
   public void getWaitForEntries(
       WaitForEntriesRequest request, StreamObserver<WaitForEntriesResponse> observer) {
     var entries = waiting.get().stream().map(TxnProtoConverter::convertWait).toList();
-    observer.onNext(WaitForEntriesResponse.newBuilder().addAllEntries(entries).build());
-    observer.onCompleted();
+    UnaryCalls.respond(
+        observer, WaitForEntriesResponse.newBuilder().addAllEntries(entries).build());
   }
 
   @Override
@@ -48,22 +49,19 @@ public final class DeadlockService extends DeadlockGrpc.DeadlockImplBase {
         }
         if (graph == null) {
           ended = true;
-          responses.onError(
-              Status.FAILED_PRECONDITION
-                  .withDescription("this store is not the deadlock detector")
-                  .asRuntimeException());
+          UnaryCalls.fail(
+              responses, Status.FAILED_PRECONDITION, "this store is not the deadlock detector");
           return;
         }
         if (request.getTp() == DeadlockRequestType.UNRECOGNIZED
             || request.hasReplaceLocksByKeys()) {
           ended = true;
-          responses.onError(
-              Status.INVALID_ARGUMENT
-                  .withDescription(
-                      request.hasReplaceLocksByKeys()
-                          ? "replace_locks_by_keys is not supported"
-                          : "unknown request type " + request.getTpValue())
-                  .asRuntimeException());
+          UnaryCalls.fail(
+              responses,
+              Status.INVALID_ARGUMENT,
+              request.hasReplaceLocksByKeys()
+                  ? "replace_locks_by_keys is not supported"
+                  : "unknown request type " + request.getTpValue());
           return;
         }
         handle(request, graph, responses);

@@ -5,6 +5,7 @@ import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.WriteOutcome;
+import dev.cairn.server.handler.UnaryCalls;
 import dev.cairn.server.region.PeerProperties;
 import dev.cairn.store.Inspection;
 import dev.cairn.store.Store;
@@ -83,7 +84,7 @@ public final class DebugService extends DebugGrpc.DebugImplBase {
   private <R> void respond(StreamObserver<R> observer, Function<Store, R> reader) {
     var started = store.get();
     if (started == null) {
-      fail(observer, Status.UNAVAILABLE, "the store is starting");
+      UnaryCalls.fail(observer, Status.UNAVAILABLE, "the store is starting");
       return;
     }
     boolean queued =
@@ -92,23 +93,18 @@ public final class DebugService extends DebugGrpc.DebugImplBase {
           try {
             response = reader.apply(started);
           } catch (RegionNotFoundException missing) {
-            fail(observer, Status.NOT_FOUND, String.valueOf(missing.getMessage()));
+            UnaryCalls.fail(observer, Status.NOT_FOUND, String.valueOf(missing.getMessage()));
             return;
           } catch (RuntimeException bug) {
-            fail(observer, Status.INTERNAL, bug.toString());
+            UnaryCalls.fail(observer, Status.INTERNAL, bug.toString());
             onUnexpected.accept(bug);
             return;
           }
-          observer.onNext(response);
-          observer.onCompleted();
+          UnaryCalls.respond(observer, response);
         });
     if (!queued) {
-      fail(observer, Status.UNAVAILABLE, "the read pool's queue is full");
+      UnaryCalls.fail(observer, Status.UNAVAILABLE, "the read pool's queue is full");
     }
-  }
-
-  private static void fail(StreamObserver<?> observer, Status status, String reason) {
-    observer.onError(status.withDescription(reason).asRuntimeException());
   }
 
   @Override
@@ -164,7 +160,7 @@ public final class DebugService extends DebugGrpc.DebugImplBase {
     for (String name : names) {
       var family = ColumnFamily.ofData(name);
       if (family == null) {
-        fail(observer, Status.INVALID_ARGUMENT, "unknown column family '" + name + "'");
+        UnaryCalls.fail(observer, Status.INVALID_ARGUMENT, "unknown column family '" + name + "'");
         return;
       }
       families.add(family);
@@ -198,17 +194,16 @@ public final class DebugService extends DebugGrpc.DebugImplBase {
       StreamObserver<RegionConsistencyCheckResponse> observer) {
     var started = store.get();
     if (started == null) {
-      fail(observer, Status.UNAVAILABLE, "the store is starting");
+      UnaryCalls.fail(observer, Status.UNAVAILABLE, "the store is starting");
       return;
     }
     started.computeChecksum(
         request.getRegionId(),
         outcome -> {
           if (outcome instanceof WriteOutcome.Refused(var error)) {
-            fail(observer, status(error), error.message());
+            UnaryCalls.fail(observer, status(error), error.message());
           } else {
-            observer.onNext(RegionConsistencyCheckResponse.getDefaultInstance());
-            observer.onCompleted();
+            UnaryCalls.respond(observer, RegionConsistencyCheckResponse.getDefaultInstance());
           }
         });
   }
@@ -256,8 +251,8 @@ public final class DebugService extends DebugGrpc.DebugImplBase {
   @Override
   public void getClusterInfo(
       GetClusterInfoRequest request, StreamObserver<GetClusterInfoResponse> observer) {
-    observer.onNext(GetClusterInfoResponse.newBuilder().setClusterId(clusterId).build());
-    observer.onCompleted();
+    UnaryCalls.respond(
+        observer, GetClusterInfoResponse.newBuilder().setClusterId(clusterId).build());
   }
 
   /// The requested Region is not on this store.

@@ -28,11 +28,6 @@ public final class PdAddressBook implements AddressBook {
 
   private record CachedAddress(StoreAddress address, long atNanos) {}
 
-  /// Always waits for PD's response or the call's timeout.
-  public PdAddressBook(PdClient pd, Clock clock) {
-    this(pd, clock, () -> false);
-  }
-
   /// While `isPdSilent`, a known address is returned at once and refreshed in the background.
   public PdAddressBook(PdClient pd, Clock clock, BooleanSupplier isPdSilent) {
     this.isPdSilent = isPdSilent;

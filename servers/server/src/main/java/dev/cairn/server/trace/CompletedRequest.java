@@ -20,9 +20,6 @@ public record CompletedRequest(
   /// Is notified of every request, on the thread that responds. Must not block.
   @FunctionalInterface
   public interface Listener {
-    /// Ignores all requests.
-    Listener NONE = _ -> {};
-
     void onCompleted(CompletedRequest request);
 
     /// Notifies this listener, then `next`.

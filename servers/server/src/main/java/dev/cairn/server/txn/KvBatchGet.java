@@ -11,6 +11,7 @@ import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.read.GetResult;
 import dev.cairn.mvcc.read.PointGetter;
 import dev.cairn.server.error.ErrorMapper;
+import dev.cairn.server.error.Refusals;
 import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.RegionRequests;
@@ -119,7 +120,7 @@ final class KvBatchGet extends NamedHandler<BatchGetRequest, BatchGetResponse> {
     public BatchGetResponse keyErrorResponse(KeyError error) {
       return BatchGetResponse.newBuilder()
           .setError(error)
-          .addPairs(TxnPairCollector.failed(error))
+          .addPairs(Refusals.failedPair(error))
           .build();
     }
   }

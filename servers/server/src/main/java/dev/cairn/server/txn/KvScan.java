@@ -16,6 +16,7 @@ import dev.cairn.mvcc.read.GetResult;
 import dev.cairn.mvcc.read.MvccReadOptions;
 import dev.cairn.mvcc.read.MvccScanner;
 import dev.cairn.server.error.ErrorMapper;
+import dev.cairn.server.error.Refusals;
 import dev.cairn.server.handler.KeyPrefix;
 import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.RegionRequests;
@@ -68,10 +69,7 @@ final class KvScan extends NamedHandler<ScanRequest, ScanResponse> {
   }
 
   private static ScanResponse errorResponse(KeyError error) {
-    return ScanResponse.newBuilder()
-        .setError(error)
-        .addPairs(TxnPairCollector.failed(error))
-        .build();
+    return ScanResponse.newBuilder().setError(error).addPairs(Refusals.failedPair(error)).build();
   }
 
   private record ScanTask(ScanRequest request, ScanRange range, TxnReadContext readContext)

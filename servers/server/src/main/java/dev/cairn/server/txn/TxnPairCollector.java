@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.cairn.engine.replicated.RequestMemory;
 import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.read.GetResult;
+import dev.cairn.server.error.Refusals;
 import dev.cairn.server.handler.ResponseItems;
 import java.util.List;
 import kvproto.kvrpcpb.KeyError;
@@ -32,7 +33,7 @@ final class TxnPairCollector {
 
   /// Adds a key error in place of a pair.
   void add(KeyError error) {
-    pairs.add(failed(error));
+    pairs.add(Refusals.failedPair(error));
   }
 
   int size() {
@@ -46,10 +47,5 @@ final class TxnPairCollector {
 
   List<KvPair> pairs() {
     return pairs.list();
-  }
-
-  /// Builds the single pair of a failed response, where old clients look for the error.
-  static KvPair failed(KeyError error) {
-    return KvPair.newBuilder().setError(error).build();
   }
 }

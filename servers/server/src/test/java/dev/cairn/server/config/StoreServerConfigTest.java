@@ -68,7 +68,7 @@ final class StoreServerConfigTest {
             [log]
             level = "debug"
             """);
-    assertThat(config.memoryUsageLimit()).isEqualTo(ByteSize.ofGib(2));
+    assertThat(config.memoryUsageLimit()).isEqualTo(ByteSize.ofMib(2 * 1024));
     assertThat(config.server().snapIoMaxBytesPerSec()).isEqualTo(ByteSize.ofMib(10));
     assertThat(config.server().concurrentRecvSnapLimit()).isEqualTo(4);
     assertThat(config.storage().flowControl().l0FilesThreshold()).isEqualTo(8);
@@ -76,7 +76,7 @@ final class StoreServerConfigTest {
     assertThat(config.server().advertiseAddr()).isEqualTo("store1:20160");
     assertThat(config.server().labels()).containsEntry("zone", "z1");
     assertThat(config.server().grpcConcurrency()).isEqualTo(3);
-    assertThat(config.storage().blockCache().capacity()).isEqualTo(ByteSize.ofGib(1));
+    assertThat(config.storage().blockCache().capacity()).isEqualTo(ByteSize.ofMib(1024));
     assertThat(config.pd().endpoints()).isEqualTo(List.of("pd1:2379", "pd2:2379"));
     assertThat(config.raftstore().raftStoreMaxLeaderLease()).isEqualTo(Duration.ofSeconds(8));
     assertThat(config.raftLogDirectory()).isEqualTo(Path.of("/fast/raft"));

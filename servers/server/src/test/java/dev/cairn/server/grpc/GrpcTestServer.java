@@ -50,7 +50,6 @@ import dev.cairn.server.raw.RawRpcs;
 import dev.cairn.server.raw.RawRules;
 import dev.cairn.server.region.HealthFeedbackSource;
 import dev.cairn.server.region.RegionRpcs;
-import dev.cairn.server.trace.CompletedRequest;
 import dev.cairn.server.txn.TxnDecider;
 import dev.cairn.server.txn.TxnRpcs;
 import dev.cairn.server.txn.TxnRules;
@@ -101,8 +100,7 @@ public final class GrpcTestServer implements AutoCloseable {
   final GrpcServer.Limits limits = new GrpcServer.Limits(MESSAGE_BYTES_MAX, 1024, arriving);
   final ConcurrentLinkedQueue<RuntimeException> unexpected = new ConcurrentLinkedQueue<>();
   final PrometheusRegistry metrics = new PrometheusRegistry();
-  final GrpcMetrics grpcMetrics =
-      new GrpcMetrics(metrics, env.clock(), CompletedRequest.Listener.NONE, null);
+  final GrpcMetrics grpcMetrics = new GrpcMetrics(metrics, env.clock(), _ -> {}, null);
   final EventLoops eventLoops = EventLoops.open("test-grpc", 2);
   final GrpcServer front;
   final ManagedChannel channel;

@@ -60,14 +60,8 @@ public final class SnapshotInstaller {
   record Installation(
       SnapshotHeader header, ApplyState position, long peerId, Replaced replaced, Path received) {}
 
-  /// Installs the files in `received`, and takes ownership of that directory.
-  public void install(
-      SnapshotHeader header, ApplyState position, long peerId, Replaced replaced, Path received)
-      throws IOException {
-    install(List.of(new Installation(header, position, peerId, replaced, received)));
-  }
-
-  /// Installs the snapshots of different Regions, which share the flushes of the engine.
+  /// Installs the snapshots of different Regions, which share the flushes of the engine. Takes
+  /// ownership of the directories with the received files.
   void install(List<Installation> batch) throws IOException {
     for (var one : batch) {
       begin(one.header, one.position, one.peerId, one.replaced, one.received);

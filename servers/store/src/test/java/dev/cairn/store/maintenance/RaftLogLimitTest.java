@@ -2,6 +2,7 @@ package dev.cairn.store.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.engine.raftlog.LogEntry;
 import dev.cairn.engine.raftlog.segment.SegmentRaftLog;
@@ -23,7 +24,9 @@ final class RaftLogLimitTest {
 
   @BeforeEach
   void open(@TempDir Path directory) {
-    var config = SegmentRaftLogConfig.defaults().withSegmentBytes(4 * MIB).withPrewriteBytes(0);
+    var config =
+        ConfigRecords.copy(
+            SegmentRaftLogConfig.defaults().withSegmentBytes(4 * MIB), Map.of("prewriteBytes", 0));
     log = SegmentRaftLog.open(SystemEnv.create().disk(), directory, config);
   }
 

@@ -77,11 +77,13 @@ final class SnapshotCrashTest {
       try {
         installer()
             .install(
-                header,
-                SnapshotFixture.AFTER,
-                SnapshotFixture.PEER,
-                replaced,
-                DATA.resolve(received));
+                List.of(
+                    new SnapshotInstaller.Installation(
+                        header,
+                        SnapshotFixture.AFTER,
+                        SnapshotFixture.PEER,
+                        replaced,
+                        DATA.resolve(received))));
         return true;
       } catch (CrashInjector.SimulatedCrash _) {
         restart();

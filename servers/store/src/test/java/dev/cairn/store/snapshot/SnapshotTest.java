@@ -66,9 +66,7 @@ final class SnapshotTest {
     return switch (kind) {
       case MEMORY -> new MemoryEngine(disk, MemoryOptions.WITHOUT_WAL);
       case ROCKS ->
-          RocksEngine.open(
-              directory.resolve(name),
-              RocksOptions.withoutWal().withBlockCacheBytes(SMALL).withMemtableBytes(SMALL));
+          RocksEngine.open(directory.resolve(name), new RocksOptions(false, SMALL, SMALL, 512, 2));
     };
   }
 
@@ -79,11 +77,13 @@ final class SnapshotTest {
   private void install(Engine target, SnapshotHeader header, Path received) throws IOException {
     new SnapshotInstaller(target, disk, directory.resolve("apply"))
         .install(
-            header,
-            SnapshotFixture.AFTER,
-            SnapshotFixture.PEER,
-            replaced(SnapshotFixture.OLD),
-            received);
+            List.of(
+                new SnapshotInstaller.Installation(
+                    header,
+                    SnapshotFixture.AFTER,
+                    SnapshotFixture.PEER,
+                    replaced(SnapshotFixture.OLD),
+                    received)));
   }
 
   private static SnapshotInstaller.Replaced replaced(@Nullable Region old) {
@@ -264,7 +264,14 @@ final class SnapshotTest {
       SnapshotFixture.put(target, SnapshotFixture.REMAINS, Phase.NORMAL, SnapshotFixture.NEIGHBOUR);
       SnapshotFixture.put(target, SnapshotFixture.AROUND, Phase.NORMAL, SnapshotFixture.NEIGHBOUR);
       new SnapshotInstaller(target, disk, directory.resolve("apply"))
-          .install(header, SnapshotFixture.AFTER, SnapshotFixture.PEER, replaced(null), received);
+          .install(
+              List.of(
+                  new SnapshotInstaller.Installation(
+                      header,
+                      SnapshotFixture.AFTER,
+                      SnapshotFixture.PEER,
+                      replaced(null),
+                      received)));
       assertIsNew(target);
     }
   }

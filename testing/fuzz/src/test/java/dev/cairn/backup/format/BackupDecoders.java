@@ -31,7 +31,7 @@ public final class BackupDecoders {
             RecordFile.write(storage, NAME, List.of(new RecordBatch(POSITION, 100, records()))));
     byte[] file = storage.read(NAME);
     byte[] zeros = Envelope.seal(Envelope.Kind.DATA, new byte[100_000], 100_000);
-    var segments = List.of(new FullManifest.Segment(Samples.RANGE, POSITION, 1, files));
+    var segments = List.of(new FullManifest.Segment(Samples.RANGE, POSITION, 1, files, List.of()));
     var keyspaces = List.of(new FullManifest.Keyspace(7, "shop", "ENABLED", Map.of("a", "b")));
     var images = List.of(new FlushManifest.Image(Samples.RANGE, POSITION, 100));
     var checkpoints = List.of(new FlushManifest.Checkpoint(Samples.RANGE, 100));

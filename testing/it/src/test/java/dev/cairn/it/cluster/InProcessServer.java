@@ -79,7 +79,7 @@ final class InProcessServer extends Process {
   private void runStore(List<String> flags) {
     var config = ServerCommandLines.store(flags);
     try (var loops = EventLoops.open("grpc", config.server().grpcConcurrency());
-        var store = StoreServer.start(SystemEnv.create(), loops, MEMORY, config)) {
+        var store = StoreServer.start(SystemEnv.create(), loops, MEMORY, config, null)) {
       var _ = store.fatal().thenAccept(stop::completeExceptionally);
       if (awaitStop(store) == Stop.FORCED) {
         store.abort();

@@ -289,7 +289,7 @@ final class ClusterObserver implements AutoCloseable {
     store.setCairnSupportedLevel(level).setCairnMarkedLevel(level);
     var _ = PdClient.await(connection.pd().putStore(store.build()));
     var stats = StoreStats.newBuilder().setStoreId(id).setCapacity(1L << 40).setAvailable(1L << 40);
-    var _ = PdClient.await(connection.pd().storeHeartbeat(stats.build()));
+    var _ = PdClient.await(connection.pd().storeHeartbeat(stats.build(), null));
   }
 
   /// Adds the member `pd-2`.

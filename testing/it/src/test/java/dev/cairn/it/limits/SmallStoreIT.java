@@ -30,7 +30,7 @@ final class SmallStoreIT {
     assumeTrue(Files.isDirectory(PROC), "no /proc to read a process's peak memory from");
     try (var cluster = RealCluster.withStores(0).start()) {
       // The JVM options that the launcher derives from this limit.
-      var memory = JvmMemory.of(ByteSize.ofGib(1));
+      var memory = JvmMemory.of(ByteSize.ofMib(1024));
       var options = new ArrayList<>(memory.options());
       options.addAll(memory.serialCollectorOptions());
       options.add("-XX:+UseTransparentHugePages");

@@ -29,7 +29,7 @@ final class LargeValueCallersIT {
           .stores()
           .getFirst()
           .process()
-          .useJvmOptions(JvmMemory.of(ByteSize.ofGib(1)).options());
+          .useJvmOptions(JvmMemory.of(ByteSize.ofMib(1024)).options());
       cluster.start();
       try (var client = cluster.cairnClient().connect()) {
         client.raw().put(RAW_KEY, VALUE);

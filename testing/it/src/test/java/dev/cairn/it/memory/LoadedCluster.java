@@ -22,7 +22,7 @@ final class LoadedCluster implements AutoCloseable {
   static final int LARGE_VERSIONS = 40;
   static final int SMALL_VERSIONS = 50_000;
 
-  private static final ByteSize MEMORY = ByteSize.ofGib(1);
+  private static final ByteSize MEMORY = ByteSize.ofMib(1024);
   private static final String EXIT_WITHOUT_HEAP = "-XX:+ExitOnOutOfMemoryError";
   private static final int LOG_LINES = 40;
 

@@ -14,7 +14,7 @@ final class MemoryEngineContractTest extends EngineContract {
 
   @Override
   protected Engine open(Path home, boolean withWal) {
-    return new MemoryEngine(disk, withWal ? MemoryOptions.WITH_WAL : MemoryOptions.WITHOUT_WAL);
+    return new MemoryEngine(disk, withWal ? new MemoryOptions(true, 0) : MemoryOptions.WITHOUT_WAL);
   }
 
   @Override

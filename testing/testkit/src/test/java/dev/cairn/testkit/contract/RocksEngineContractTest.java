@@ -29,10 +29,7 @@ class RocksEngineContractTest extends EngineContract {
   @Override
   protected Engine open(Path newHome, boolean withWal) {
     home = newHome;
-    options =
-        (withWal ? RocksOptions.withWal() : RocksOptions.withoutWal())
-            .withBlockCacheBytes(SMALL)
-            .withMemtableBytes(4 * SMALL);
+    options = new RocksOptions(withWal, SMALL, 4 * SMALL, withWal ? 128 : 512, 2);
     return RocksEngine.open(engineDisk(), home, options);
   }
 

@@ -1,5 +1,6 @@
 package dev.cairn.engine.raftlog.segment;
 
+import dev.cairn.base.bytes.Crc32c;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.CorruptionException;
 import dev.cairn.base.error.ErrorCode;
@@ -100,12 +101,6 @@ final class SegmentFormat {
     LONG.set(bytes, at, value);
   }
 
-  static int checksum(byte[] bytes, int from, int length) {
-    var crc = new CRC32C();
-    crc.update(bytes, from, length);
-    return (int) crc.getValue();
-  }
-
   static String fileName(int segment) {
     return String.format("%0" + NAME_DIGITS + "d", segment) + SUFFIX;
   }
@@ -141,7 +136,7 @@ final class SegmentFormat {
     putLong(bytes, 16, header.segment());
     putLong(bytes, 24, header.firstSequence());
     putLong(bytes, 32, header.firstSegment());
-    putInt(bytes, FILE_HEADER - 4, checksum(bytes, 0, FILE_HEADER - 4));
+    putInt(bytes, FILE_HEADER - 4, Crc32c.of(bytes, 0, FILE_HEADER - 4));
     return bytes;
   }
 
@@ -153,7 +148,7 @@ final class SegmentFormat {
     if (getLong(bytes, 0) != FILE_MAGIC) {
       throw new CorruptionException(file, 0, "not a Raft log segment");
     }
-    if (getInt(bytes, FILE_HEADER - 4) != checksum(bytes, 0, FILE_HEADER - 4)) {
+    if (getInt(bytes, FILE_HEADER - 4) != Crc32c.of(bytes, 0, FILE_HEADER - 4)) {
       throw new CorruptionException(file, 0, "the header fails its checksum");
     }
     int version = getInt(bytes, 8);

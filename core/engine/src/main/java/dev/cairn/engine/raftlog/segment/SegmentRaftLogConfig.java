@@ -55,10 +55,4 @@ public record SegmentRaftLogConfig(
     return new SegmentRaftLogConfig(
         segmentBytes, prewriteBytes, bytes, rewriteChunkBytes, liveFractionMax);
   }
-
-  /// A copy with another preallocation step.
-  public SegmentRaftLogConfig withPrewriteBytes(int bytes) {
-    return new SegmentRaftLogConfig(
-        segmentBytes, bytes, cacheBytes, rewriteChunkBytes, liveFractionMax);
-  }
 }

@@ -4,6 +4,7 @@ import static java.nio.ByteOrder.LITTLE_ENDIAN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.cairn.base.bytes.Crc32c;
 import dev.cairn.base.error.CorruptionException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -61,7 +62,7 @@ final class BatchReplayerTest {
       int length = record.position();
       byte[] body = new byte[length];
       record.get(0, body);
-      int check = SegmentFormat.checksum(body, 0, length);
+      int check = Crc32c.of(body, 0, length);
       byte[] header = new byte[SegmentFormat.BATCH_HEADER];
       SegmentFormat.putBatchHeader(
           header, new SegmentFormat.BatchHeader(sequence++, length, check, 1), 1, file.size());

@@ -3,6 +3,7 @@ package dev.cairn.engine.raftlog.segment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.engine.raftlog.HardStateRecord;
@@ -10,6 +11,7 @@ import dev.cairn.engine.raftlog.RaftLog;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
@@ -46,7 +48,9 @@ class CrashTest {
   private SegmentRaftLog referenceLog() {
     var shadow =
         SegmentRaftLog.open(
-            new CrashingDisk(), DIRECTORY, SegmentRaftLogConfig.defaults().withPrewriteBytes(0));
+            new CrashingDisk(),
+            DIRECTORY,
+            ConfigRecords.copy(SegmentRaftLogConfig.defaults(), Map.of("prewriteBytes", 0)));
     acknowledged.forEach(changes -> RandomBatchGenerator.write(shadow, changes));
     return shadow;
   }
@@ -184,7 +188,9 @@ class CrashTest {
 
   @Test
   void writesAcknowledgedAfterAProcessCrashSurvivePowerLoss() {
-    var config = SegmentRaftLogConfig.defaults().withSegmentBytes(512).withPrewriteBytes(64);
+    var config =
+        ConfigRecords.copy(
+            SegmentRaftLogConfig.defaults().withSegmentBytes(512), Map.of("prewriteBytes", 64));
     for (long step = 0; step < 60; step++) {
       for (long seed = 1; seed <= 8; seed++) {
         var own = new CrashingDisk();
@@ -229,7 +235,9 @@ class CrashTest {
 
   @Test
   void aFullDiskIsReportedAndLosesNoAcknowledgedWrite() {
-    var config = SegmentRaftLogConfig.defaults().withSegmentBytes(512).withPrewriteBytes(64);
+    var config =
+        ConfigRecords.copy(
+            SegmentRaftLogConfig.defaults().withSegmentBytes(512), Map.of("prewriteBytes", 64));
     var log = open(disk, config);
     disk.limitBytes(fullDiskBytes());
     long term = 0;

@@ -3,11 +3,13 @@ package dev.cairn.engine.raftlog.segment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.env.Disk;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.engine.raftlog.HardStateRecord;
 import dev.cairn.engine.raftlog.RaftLog;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +23,9 @@ class FailedSyncTest {
   }
 
   private SegmentRaftLog open(CrashingDisk disk) {
-    var config = SegmentRaftLogConfig.defaults().withSegmentBytes(1200).withPrewriteBytes(400);
+    var config =
+        ConfigRecords.copy(
+            SegmentRaftLogConfig.defaults().withSegmentBytes(1200), Map.of("prewriteBytes", 400));
     return SegmentRaftLog.open(view(disk), Path.of("/raft"), config);
   }
 

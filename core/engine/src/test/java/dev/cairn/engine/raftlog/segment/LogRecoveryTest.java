@@ -3,6 +3,7 @@ package dev.cairn.engine.raftlog.segment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.cairn.base.bytes.Crc32c;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.CorruptionException;
 import dev.cairn.base.error.ErrorCode;
@@ -214,7 +215,7 @@ class LogRecoveryTest {
     writeSmallLog();
     byte[] content = disk.content(file(1));
     SegmentFormat.putInt(content, 8, SegmentFormat.VERSION + 1);
-    int check = SegmentFormat.checksum(content, 0, SegmentFormat.FILE_HEADER - 4);
+    int check = Crc32c.of(content, 0, SegmentFormat.FILE_HEADER - 4);
     SegmentFormat.putInt(content, SegmentFormat.FILE_HEADER - 4, check);
     assertThatThrownBy(() -> dump(with(file(1), content)))
         .isInstanceOfSatisfying(

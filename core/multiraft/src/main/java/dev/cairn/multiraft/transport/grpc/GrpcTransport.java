@@ -35,17 +35,6 @@ public final class GrpcTransport implements Transport, AutoCloseable {
   private final ConcurrentHashMap<Long, StoreLink> links = new ConcurrentHashMap<>();
   private volatile @Nullable TransportListener inbound;
 
-  /// Creates a transport with the default link settings. `snapshotLimiter` limits snapshot traffic.
-  /// `cluster` supplies the cluster id, or 0 while it is unknown.
-  public GrpcTransport(
-      LongSupplier cluster,
-      AddressBook addresses,
-      ChannelPool channels,
-      ByteRateLimiter snapshotLimiter,
-      Env env) {
-    this(cluster, addresses, channels, snapshotLimiter, env, LinkConfig.DEFAULT);
-  }
-
   /// Creates a transport with the given link settings.
   public GrpcTransport(
       LongSupplier cluster,

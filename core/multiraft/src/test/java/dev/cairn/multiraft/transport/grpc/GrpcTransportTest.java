@@ -50,7 +50,8 @@ final class GrpcTransportTest {
   private final FakeAddressBook addresses = new FakeAddressBook();
   private final CountingListener events = new CountingListener();
   private final GrpcTransport transport =
-      new GrpcTransport(() -> 1, addresses, channels, new ByteRateLimiter(1 << 20), env);
+      new GrpcTransport(
+          () -> 1, addresses, channels, new ByteRateLimiter(1 << 20), env, LinkConfig.DEFAULT);
 
   GrpcTransportTest() {
     transport.attach(events);

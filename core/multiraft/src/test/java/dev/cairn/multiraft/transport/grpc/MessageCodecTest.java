@@ -204,7 +204,15 @@ final class MessageCodecTest {
         new GroupMessage.StoreAlive(
             peer(),
             peer(),
-            new StoreStatus(1_200, true, "zürich", DiskUsage.ALREADY_FULL).withDebt(37));
+            new StoreStatus(
+                    1_200,
+                    true,
+                    "zürich",
+                    DiskUsage.ALREADY_FULL,
+                    StoreStatus.PdConnection.UNKNOWN,
+                    0,
+                    StoreStatus.Phase.SERVING)
+                .withDebt(37));
     assertThat(roundTrip(alive)).isEqualTo(alive);
     for (var pd : StoreStatus.PdConnection.values()) {
       var message = new GroupMessage.StoreAlive(alive.from(), alive.to(), alive.status().with(pd));

@@ -127,7 +127,8 @@ final class RecipientTest {
             },
             channels,
             new ByteRateLimiter(0),
-            env);
+            env,
+            LinkConfig.DEFAULT);
     transport.attach(new Inbox());
     closeActions.push(transport::close);
     return transport;

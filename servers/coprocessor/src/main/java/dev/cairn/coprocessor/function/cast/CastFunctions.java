@@ -47,7 +47,6 @@ public final class CastFunctions {
       EvalType to,
       Function<Cast, RowFunction> conversion) {
     table.add(
-        "cast",
         signature,
         call -> {
           if (from == to && from != STRING && isBinaryLiteral(call)) {

@@ -30,39 +30,31 @@ import kvproto.tipb.ScalarFuncSig;
 
 /// The casts from and to JSON.
 final class JsonCasts {
-  private static final String NAME = "cast";
-
   private JsonCasts() {}
 
   static void register(FunctionTable table) {
-    table.add(NAME, ScalarFuncSig.CastIntAsJson, JsonCasts::fromInteger);
+    table.add(ScalarFuncSig.CastIntAsJson, JsonCasts::fromInteger);
     table.add(
-        NAME,
-        ScalarFuncSig.CastRealAsJson,
-        call -> from(call, REAL, row -> JsonValues.of(row.real(0))));
+        ScalarFuncSig.CastRealAsJson, call -> from(call, REAL, row -> JsonValues.of(row.real(0))));
     table.add(
-        NAME,
         ScalarFuncSig.CastDecimalAsJson,
         call -> from(call, DECIMAL, row -> JsonValues.of(row.decimal(0).toDouble())));
-    table.add(NAME, ScalarFuncSig.CastStringAsJson, JsonCasts::fromString);
+    table.add(ScalarFuncSig.CastStringAsJson, JsonCasts::fromString);
     table.add(
-        NAME,
         ScalarFuncSig.CastTimeAsJson,
         call -> from(call, DATETIME, row -> JsonValues.of(row.dateTime(0))));
     table.add(
-        NAME,
         ScalarFuncSig.CastDurationAsJson,
         call -> from(call, DURATION, row -> JsonValues.ofTime(row.integer(0), DateTime.FSP_MAX)));
     table.add(
-        NAME,
         ScalarFuncSig.CastJsonAsJson,
         call -> call.expect(JSON, JSON).strict(row -> row.setArgument(0)));
-    table.add(NAME, ScalarFuncSig.CastJsonAsInt, JsonCasts::toInteger);
-    table.add(NAME, ScalarFuncSig.CastJsonAsReal, JsonCasts::toReal);
-    table.add(NAME, ScalarFuncSig.CastJsonAsDecimal, JsonCasts::toDecimal);
-    table.add(NAME, ScalarFuncSig.CastJsonAsString, JsonCasts::toText);
-    table.add(NAME, ScalarFuncSig.CastJsonAsTime, JsonTimes::toDateTime);
-    table.add(NAME, ScalarFuncSig.CastJsonAsDuration, JsonTimes::toDuration);
+    table.add(ScalarFuncSig.CastJsonAsInt, JsonCasts::toInteger);
+    table.add(ScalarFuncSig.CastJsonAsReal, JsonCasts::toReal);
+    table.add(ScalarFuncSig.CastJsonAsDecimal, JsonCasts::toDecimal);
+    table.add(ScalarFuncSig.CastJsonAsString, JsonCasts::toText);
+    table.add(ScalarFuncSig.CastJsonAsTime, JsonTimes::toDateTime);
+    table.add(ScalarFuncSig.CastJsonAsDuration, JsonTimes::toDuration);
   }
 
   private static Expression from(Call call, EvalType type, Function<Row, JsonValue> conversion) {

@@ -30,15 +30,15 @@ final class JsonConstructors {
   private JsonConstructors() {}
 
   static void register(FunctionTable table) {
-    table.add("json_array", ScalarFuncSig.JsonArraySig, JsonConstructors::array);
-    table.add("json_object", ScalarFuncSig.JsonObjectSig, JsonConstructors::object);
-    table.add("json_set", ScalarFuncSig.JsonSetSig, call -> write(call, Mode.SET));
-    table.add("json_insert", ScalarFuncSig.JsonInsertSig, call -> write(call, Mode.INSERT));
-    table.add("json_replace", ScalarFuncSig.JsonReplaceSig, call -> write(call, Mode.REPLACE));
-    table.add("json_array_append", ScalarFuncSig.JsonArrayAppendSig, JsonConstructors::append);
-    table.add("json_remove", ScalarFuncSig.JsonRemoveSig, JsonConstructors::remove);
-    table.add("json_merge", ScalarFuncSig.JsonMergeSig, JsonConstructors::merge);
-    table.add("json_merge_patch", ScalarFuncSig.JsonMergePatchSig, JsonConstructors::mergePatch);
+    table.add(ScalarFuncSig.JsonArraySig, JsonConstructors::array);
+    table.add(ScalarFuncSig.JsonObjectSig, JsonConstructors::object);
+    table.add(ScalarFuncSig.JsonSetSig, call -> write(call, Mode.SET));
+    table.add(ScalarFuncSig.JsonInsertSig, call -> write(call, Mode.INSERT));
+    table.add(ScalarFuncSig.JsonReplaceSig, call -> write(call, Mode.REPLACE));
+    table.add(ScalarFuncSig.JsonArrayAppendSig, JsonConstructors::append);
+    table.add(ScalarFuncSig.JsonRemoveSig, JsonConstructors::remove);
+    table.add(ScalarFuncSig.JsonMergeSig, JsonConstructors::merge);
+    table.add(ScalarFuncSig.JsonMergePatchSig, JsonConstructors::mergePatch);
   }
 
   private static Expression array(Call call) {

@@ -24,15 +24,15 @@ public final class JsonFunctions {
 
   /// Registers all functions of this package.
   public static void register(FunctionTable table) {
-    table.add("json_type", ScalarFuncSig.JsonTypeSig, JsonFunctions::type);
-    table.add("json_extract", ScalarFuncSig.JsonExtractSig, JsonFunctions::extract);
-    table.add("json_unquote", ScalarFuncSig.JsonUnquoteSig, JsonFunctions::unquote);
-    table.add("json_length", ScalarFuncSig.JsonLengthSig, JsonFunctions::length);
-    table.add("json_contains", ScalarFuncSig.JsonContainsSig, JsonFunctions::contains);
-    table.add("json_memberof", ScalarFuncSig.JsonMemberOfSig, JsonFunctions::memberOf);
-    table.add("json_valid", ScalarFuncSig.JsonValidJsonSig, JsonFunctions::validJson);
-    table.add("json_valid", ScalarFuncSig.JsonValidStringSig, JsonFunctions::validString);
-    table.add("json_valid", ScalarFuncSig.JsonValidOthersSig, JsonFunctions::validOther);
+    table.add(ScalarFuncSig.JsonTypeSig, JsonFunctions::type);
+    table.add(ScalarFuncSig.JsonExtractSig, JsonFunctions::extract);
+    table.add(ScalarFuncSig.JsonUnquoteSig, JsonFunctions::unquote);
+    table.add(ScalarFuncSig.JsonLengthSig, JsonFunctions::length);
+    table.add(ScalarFuncSig.JsonContainsSig, JsonFunctions::contains);
+    table.add(ScalarFuncSig.JsonMemberOfSig, JsonFunctions::memberOf);
+    table.add(ScalarFuncSig.JsonValidJsonSig, JsonFunctions::validJson);
+    table.add(ScalarFuncSig.JsonValidStringSig, JsonFunctions::validString);
+    table.add(ScalarFuncSig.JsonValidOthersSig, JsonFunctions::validOther);
     JsonConstructors.register(table);
     JsonCasts.register(table);
   }

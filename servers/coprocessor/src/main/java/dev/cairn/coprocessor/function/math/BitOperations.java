@@ -12,13 +12,12 @@ final class BitOperations {
   private BitOperations() {}
 
   static void register(FunctionTable table) {
-    table.add("bitand", ScalarFuncSig.BitAndSig, binary((a, b) -> a & b));
-    table.add("bitor", ScalarFuncSig.BitOrSig, binary((a, b) -> a | b));
-    table.add("bitxor", ScalarFuncSig.BitXorSig, binary((a, b) -> a ^ b));
-    table.add("leftshift", ScalarFuncSig.LeftShift, binary((a, b) -> shiftsAll(b) ? 0 : a << b));
-    table.add("rightshift", ScalarFuncSig.RightShift, binary((a, b) -> shiftsAll(b) ? 0 : a >>> b));
+    table.add(ScalarFuncSig.BitAndSig, binary((a, b) -> a & b));
+    table.add(ScalarFuncSig.BitOrSig, binary((a, b) -> a | b));
+    table.add(ScalarFuncSig.BitXorSig, binary((a, b) -> a ^ b));
+    table.add(ScalarFuncSig.LeftShift, binary((a, b) -> shiftsAll(b) ? 0 : a << b));
+    table.add(ScalarFuncSig.RightShift, binary((a, b) -> shiftsAll(b) ? 0 : a >>> b));
     table.add(
-        "bitneg",
         ScalarFuncSig.BitNegSig,
         call -> call.expect(INT, INT).strict(row -> row.setInteger(~row.integer(0))));
   }

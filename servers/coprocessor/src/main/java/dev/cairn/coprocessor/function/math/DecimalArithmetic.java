@@ -23,25 +23,20 @@ final class DecimalArithmetic {
   private DecimalArithmetic() {}
 
   static void register(FunctionTable table) {
-    table.add("plus", ScalarFuncSig.PlusDecimal, call -> total(call, Decimal::add));
-    table.add("minus", ScalarFuncSig.MinusDecimal, call -> total(call, Decimal::subtract));
-    table.add("mul", ScalarFuncSig.MultiplyDecimal, call -> total(call, Decimal::multiply));
+    table.add(ScalarFuncSig.PlusDecimal, call -> total(call, Decimal::add));
+    table.add(ScalarFuncSig.MinusDecimal, call -> total(call, Decimal::subtract));
+    table.add(ScalarFuncSig.MultiplyDecimal, call -> total(call, Decimal::multiply));
     table.add(
-        "div",
-        ScalarFuncSig.DivideDecimal,
-        call -> dividing(call, DECIMAL, row -> divide(row, call)));
+        ScalarFuncSig.DivideDecimal, call -> dividing(call, DECIMAL, row -> divide(row, call)));
     table.add(
-        "intdiv",
         ScalarFuncSig.IntDivideDecimal,
         call -> dividing(call, INT, row -> divideToInteger(row, call)));
     table.add(
-        "mod",
         ScalarFuncSig.ModDecimal,
         call ->
             dividing(
                 call, DECIMAL, row -> row.setDecimal(row.decimal(0).remainder(row.decimal(1)))));
     table.add(
-        "unaryminus",
         ScalarFuncSig.UnaryMinusDecimal,
         call ->
             call.expect(DECIMAL, DECIMAL).strict(row -> row.setDecimal(row.decimal(0).negate())));

@@ -29,25 +29,23 @@ final class IntegerArithmetic {
   }
 
   static void register(FunctionTable table) {
-    add(table, "plus", ScalarFuncSig.PlusInt, on -> on::plus);
-    add(table, "minus", ScalarFuncSig.MinusInt, on -> on::minus);
-    add(table, "mul", ScalarFuncSig.MultiplyInt, on -> on::multiply);
-    add(table, "mul", ScalarFuncSig.MultiplyIntUnsigned, on -> on::multiplyUnsigned);
-    add(table, "intdiv", ScalarFuncSig.IntDivideInt, on -> on::divide);
-    add(table, "mod", ScalarFuncSig.ModIntSignedSigned, on -> on::remainder);
-    add(table, "mod", ScalarFuncSig.ModIntSignedUnsigned, on -> on::remainder);
-    add(table, "mod", ScalarFuncSig.ModIntUnsignedSigned, on -> on::remainder);
-    add(table, "mod", ScalarFuncSig.ModIntUnsignedUnsigned, on -> on::remainder);
-    table.add("unaryminus", ScalarFuncSig.UnaryMinusInt, call -> negate(call.expect(INT, INT)));
+    add(table, ScalarFuncSig.PlusInt, on -> on::plus);
+    add(table, ScalarFuncSig.MinusInt, on -> on::minus);
+    add(table, ScalarFuncSig.MultiplyInt, on -> on::multiply);
+    add(table, ScalarFuncSig.MultiplyIntUnsigned, on -> on::multiplyUnsigned);
+    add(table, ScalarFuncSig.IntDivideInt, on -> on::divide);
+    add(table, ScalarFuncSig.ModIntSignedSigned, on -> on::remainder);
+    add(table, ScalarFuncSig.ModIntSignedUnsigned, on -> on::remainder);
+    add(table, ScalarFuncSig.ModIntUnsignedSigned, on -> on::remainder);
+    add(table, ScalarFuncSig.ModIntUnsignedUnsigned, on -> on::remainder);
+    table.add(ScalarFuncSig.UnaryMinusInt, call -> negate(call.expect(INT, INT)));
   }
 
   private static void add(
       FunctionTable table,
-      String name,
       ScalarFuncSig signature,
       Function<IntegerArithmetic, RowFunction> operation) {
     table.add(
-        name,
         signature,
         call -> {
           var checked = call.expect(INT, INT, INT);

@@ -16,13 +16,12 @@ final class RealArithmetic {
   private RealArithmetic() {}
 
   static void register(FunctionTable table) {
-    table.add("plus", ScalarFuncSig.PlusReal, call -> total(call, "+", Double::sum));
-    table.add("minus", ScalarFuncSig.MinusReal, call -> total(call, "-", (a, b) -> a - b));
-    table.add("mul", ScalarFuncSig.MultiplyReal, call -> total(call, "*", (a, b) -> a * b));
-    table.add("div", ScalarFuncSig.DivideReal, call -> dividing(call, "/", (a, b) -> a / b));
-    table.add("mod", ScalarFuncSig.ModReal, call -> dividing(call, "%", (a, b) -> a % b));
+    table.add(ScalarFuncSig.PlusReal, call -> total(call, "+", Double::sum));
+    table.add(ScalarFuncSig.MinusReal, call -> total(call, "-", (a, b) -> a - b));
+    table.add(ScalarFuncSig.MultiplyReal, call -> total(call, "*", (a, b) -> a * b));
+    table.add(ScalarFuncSig.DivideReal, call -> dividing(call, "/", (a, b) -> a / b));
+    table.add(ScalarFuncSig.ModReal, call -> dividing(call, "%", (a, b) -> a % b));
     table.add(
-        "unaryminus",
         ScalarFuncSig.UnaryMinusReal,
         call -> call.expect(REAL, REAL).strict(row -> row.setReal(-row.real(0))));
   }

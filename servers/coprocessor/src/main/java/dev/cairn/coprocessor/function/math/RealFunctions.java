@@ -22,32 +22,28 @@ final class RealFunctions {
   private RealFunctions() {}
 
   static void register(FunctionTable table) {
+    table.add(ScalarFuncSig.PI, call -> call.expect(REAL).strict(row -> row.setReal(Math.PI)));
+    table.add(ScalarFuncSig.Sqrt, partial(x -> x >= 0, Math::sqrt));
+    table.add(ScalarFuncSig.Exp, finite("exp", Exponentials::exp));
+    table.add(ScalarFuncSig.Pow, call -> call.expect(REAL, REAL, REAL).eager(RealFunctions::pow));
+    table.add(ScalarFuncSig.Log1Arg, logarithm(Exponentials::log));
+    table.add(ScalarFuncSig.Log2Args, RealFunctions::logarithmToBase);
+    table.add(ScalarFuncSig.Log2, logarithm(Exponentials::log2));
+    table.add(ScalarFuncSig.Log10, logarithm(Exponentials::log10));
+    table.add(ScalarFuncSig.Sin, total(Trigonometry::sin));
+    table.add(ScalarFuncSig.Cos, total(Trigonometry::cos));
+    table.add(ScalarFuncSig.Cot, finite("cot", x -> 1 / Trigonometry.tan(x)));
+    table.add(ScalarFuncSig.Asin, partial(x -> Math.abs(x) <= 1, Trigonometry::asin));
+    table.add(ScalarFuncSig.Acos, partial(x -> Math.abs(x) <= 1, Trigonometry::acos));
+    table.add(ScalarFuncSig.Atan1Arg, total(Trigonometry::atan));
     table.add(
-        "pi", ScalarFuncSig.PI, call -> call.expect(REAL).strict(row -> row.setReal(Math.PI)));
-    table.add("sqrt", ScalarFuncSig.Sqrt, partial(x -> x >= 0, Math::sqrt));
-    table.add("exp", ScalarFuncSig.Exp, finite("exp", Exponentials::exp));
-    table.add(
-        "pow", ScalarFuncSig.Pow, call -> call.expect(REAL, REAL, REAL).eager(RealFunctions::pow));
-    table.add("log", ScalarFuncSig.Log1Arg, logarithm(Exponentials::log));
-    table.add("log", ScalarFuncSig.Log2Args, RealFunctions::logarithmToBase);
-    table.add("log2", ScalarFuncSig.Log2, logarithm(Exponentials::log2));
-    table.add("log10", ScalarFuncSig.Log10, logarithm(Exponentials::log10));
-    table.add("sin", ScalarFuncSig.Sin, total(Trigonometry::sin));
-    table.add("cos", ScalarFuncSig.Cos, total(Trigonometry::cos));
-    table.add("cot", ScalarFuncSig.Cot, finite("cot", x -> 1 / Trigonometry.tan(x)));
-    table.add("asin", ScalarFuncSig.Asin, partial(x -> Math.abs(x) <= 1, Trigonometry::asin));
-    table.add("acos", ScalarFuncSig.Acos, partial(x -> Math.abs(x) <= 1, Trigonometry::acos));
-    table.add("atan", ScalarFuncSig.Atan1Arg, total(Trigonometry::atan));
-    table.add(
-        "atan",
         ScalarFuncSig.Atan2Args,
         call ->
             call.expect(REAL, REAL, REAL)
                 .eager(row -> row.setReal(Trigonometry.atan2(row.real(0), row.real(1)))));
-    table.add("degrees", ScalarFuncSig.Degrees, total(x -> x * 180 / Math.PI));
-    table.add("radians", ScalarFuncSig.Radians, total(x -> x * RADIANS_PER_DEGREE));
+    table.add(ScalarFuncSig.Degrees, total(x -> x * 180 / Math.PI));
+    table.add(ScalarFuncSig.Radians, total(x -> x * RADIANS_PER_DEGREE));
     table.add(
-        "rand",
         ScalarFuncSig.RandWithSeedFirstGen,
         call ->
             call.expect(REAL, INT)

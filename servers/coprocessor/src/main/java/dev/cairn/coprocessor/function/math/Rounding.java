@@ -22,27 +22,26 @@ final class Rounding {
   private Rounding() {}
 
   static void register(FunctionTable table) {
-    table.add("abs", ScalarFuncSig.AbsInt, call -> call.expect(INT, INT).strict(Rounding::abs));
-    table.add("abs", ScalarFuncSig.AbsUInt, Rounding::unchanged);
-    table.add("abs", ScalarFuncSig.AbsReal, ofReal(Math::abs));
-    table.add("abs", ScalarFuncSig.AbsDecimal, ofDecimal(Decimal::abs));
+    table.add(ScalarFuncSig.AbsInt, call -> call.expect(INT, INT).strict(Rounding::abs));
+    table.add(ScalarFuncSig.AbsUInt, Rounding::unchanged);
+    table.add(ScalarFuncSig.AbsReal, ofReal(Math::abs));
+    table.add(ScalarFuncSig.AbsDecimal, ofDecimal(Decimal::abs));
     table.add(
-        "sign",
         ScalarFuncSig.Sign,
         call -> call.expect(INT, REAL).strict(row -> row.setInteger(sign(row.real(0)))));
-    table.add("round", ScalarFuncSig.RoundInt, Rounding::unchanged);
-    table.add("round", ScalarFuncSig.RoundReal, ofReal(x -> Double.isNaN(x) ? 0 : Math.rint(x)));
-    table.add("round", ScalarFuncSig.RoundDec, toDecimal(RoundingMode.HALF_UP));
-    table.add("ceil", ScalarFuncSig.CeilIntToInt, Rounding::unchanged);
-    table.add("ceil", ScalarFuncSig.CeilIntToDec, Rounding::integerToDecimal);
-    table.add("ceil", ScalarFuncSig.CeilReal, ofReal(Math::ceil));
-    table.add("ceil", ScalarFuncSig.CeilDecToDec, toDecimal(RoundingMode.CEILING));
-    table.add("ceil", ScalarFuncSig.CeilDecToInt, toInteger(RoundingMode.CEILING));
-    table.add("floor", ScalarFuncSig.FloorIntToInt, Rounding::unchanged);
-    table.add("floor", ScalarFuncSig.FloorIntToDec, Rounding::integerToDecimal);
-    table.add("floor", ScalarFuncSig.FloorReal, ofReal(Math::floor));
-    table.add("floor", ScalarFuncSig.FloorDecToDec, toDecimal(RoundingMode.FLOOR));
-    table.add("floor", ScalarFuncSig.FloorDecToInt, toInteger(RoundingMode.FLOOR));
+    table.add(ScalarFuncSig.RoundInt, Rounding::unchanged);
+    table.add(ScalarFuncSig.RoundReal, ofReal(x -> Double.isNaN(x) ? 0 : Math.rint(x)));
+    table.add(ScalarFuncSig.RoundDec, toDecimal(RoundingMode.HALF_UP));
+    table.add(ScalarFuncSig.CeilIntToInt, Rounding::unchanged);
+    table.add(ScalarFuncSig.CeilIntToDec, Rounding::integerToDecimal);
+    table.add(ScalarFuncSig.CeilReal, ofReal(Math::ceil));
+    table.add(ScalarFuncSig.CeilDecToDec, toDecimal(RoundingMode.CEILING));
+    table.add(ScalarFuncSig.CeilDecToInt, toInteger(RoundingMode.CEILING));
+    table.add(ScalarFuncSig.FloorIntToInt, Rounding::unchanged);
+    table.add(ScalarFuncSig.FloorIntToDec, Rounding::integerToDecimal);
+    table.add(ScalarFuncSig.FloorReal, ofReal(Math::floor));
+    table.add(ScalarFuncSig.FloorDecToDec, toDecimal(RoundingMode.FLOOR));
+    table.add(ScalarFuncSig.FloorDecToInt, toInteger(RoundingMode.FLOOR));
   }
 
   private static long sign(double value) {

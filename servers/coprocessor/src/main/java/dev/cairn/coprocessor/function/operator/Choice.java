@@ -26,11 +26,9 @@ final class Choice implements Expression {
 
   static void register(FunctionTable table) {
     for (var type : EvalType.values()) {
-      table.add("if", Signatures.of("If", type), call -> new Choice(call, type, 3, 3));
+      table.add(Signatures.of("If", type), call -> new Choice(call, type, 3, 3));
       table.add(
-          "case",
-          Signatures.of("CaseWhen", type),
-          call -> new Choice(call, type, 1, Integer.MAX_VALUE));
+          Signatures.of("CaseWhen", type), call -> new Choice(call, type, 1, Integer.MAX_VALUE));
     }
   }
 

@@ -29,10 +29,8 @@ final class Coalesce implements Expression {
 
   static void register(FunctionTable table) {
     for (var type : EvalType.values()) {
+      table.add(Signatures.of("IfNull", type), call -> ifNull(call.expect(type, type, type)));
       table.add(
-          "ifnull", Signatures.of("IfNull", type), call -> ifNull(call.expect(type, type, type)));
-      table.add(
-          "coalesce",
           Signatures.of("Coalesce", type),
           call -> coalesce(call.expect(type, 1, Integer.MAX_VALUE, _ -> type)));
     }

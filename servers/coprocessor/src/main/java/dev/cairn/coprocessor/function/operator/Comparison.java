@@ -8,7 +8,6 @@ import dev.cairn.coprocessor.expression.Expression;
 import dev.cairn.coprocessor.expression.FunctionTable;
 import dev.cairn.coprocessor.type.EvalType;
 import dev.cairn.coprocessor.type.SqlType;
-import java.util.Locale;
 
 /// `<`, `<=`, `>`, `>=`, `=`, `<>` and `<=>`.
 final class Comparison implements Expression {
@@ -50,7 +49,6 @@ final class Comparison implements Expression {
     for (var operator : Operator.values()) {
       for (var type : EvalType.values()) {
         table.add(
-            operator.prefix.toLowerCase(Locale.ROOT),
             Signatures.of(operator.prefix, type),
             call -> new Comparison(call.expect(EvalType.INT, type, type), operator));
       }

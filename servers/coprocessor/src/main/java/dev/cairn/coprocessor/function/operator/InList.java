@@ -52,7 +52,6 @@ final class InList implements Expression {
     // The protocol has no IN for vectors.
     for (var type : EnumSet.complementOf(EnumSet.of(EvalType.VECTOR))) {
       table.add(
-          "in",
           Signatures.of("In", type),
           call -> new InList(call.expect(EvalType.INT, 1, Integer.MAX_VALUE, _ -> type)));
     }

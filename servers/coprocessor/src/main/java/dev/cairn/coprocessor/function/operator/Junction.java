@@ -26,8 +26,8 @@ final class Junction implements Expression {
   }
 
   static void register(FunctionTable table) {
-    table.add("and", ScalarFuncSig.LogicalAnd, call -> new Junction(call, false));
-    table.add("or", ScalarFuncSig.LogicalOr, call -> new Junction(call, true));
+    table.add(ScalarFuncSig.LogicalAnd, call -> new Junction(call, false));
+    table.add(ScalarFuncSig.LogicalOr, call -> new Junction(call, true));
   }
 
   @Override

@@ -25,25 +25,19 @@ public final class TruthTests {
 
   static void register(FunctionTable table) {
     for (var type : List.of(INT, REAL, DECIMAL, VECTOR)) {
-      add(table, "istrue", type, "IsTrue", call -> orFalse(call, true));
-      add(table, "isfalse", type, "IsFalse", call -> orFalse(call, false));
-      add(table, "istrue_with_null", type, "IsTrueWithNull", call -> orNull(call, true));
-      add(table, "isfalse", type, "IsFalseWithNull", call -> orNull(call, false));
+      add(table, type, "IsTrue", call -> orFalse(call, true));
+      add(table, type, "IsFalse", call -> orFalse(call, false));
+      add(table, type, "IsTrueWithNull", call -> orNull(call, true));
+      add(table, type, "IsFalseWithNull", call -> orNull(call, false));
     }
     for (var type : List.of(INT, REAL, DECIMAL, JSON)) {
       var signature = type == JSON ? ScalarFuncSig.UnaryNotJSON : Signatures.of("UnaryNot", type);
-      table.add("not", signature, call -> orNull(call.expect(INT, type), false));
+      table.add(signature, call -> orNull(call.expect(INT, type), false));
     }
     for (var type : EvalType.values()) {
-      add(
-          table,
-          "isnull",
-          type,
-          "IsNull",
-          call -> call.withNulls(row -> row.setBoolean(row.isNull(0))));
+      add(table, type, "IsNull", call -> call.withNulls(row -> row.setBoolean(row.isNull(0))));
     }
     table.add(
-        "xor",
         ScalarFuncSig.LogicalXor,
         call ->
             call.expect(INT, INT, INT)
@@ -74,9 +68,8 @@ public final class TruthTests {
   }
 
   private static void add(
-      FunctionTable table, String name, EvalType type, String suffix, ScalarFunction function) {
+      FunctionTable table, EvalType type, String suffix, ScalarFunction function) {
     table.add(
-        name,
         ScalarFuncSig.valueOf(type.signatureName() + suffix),
         call -> function.compile(call.expect(INT, type)));
   }

@@ -36,19 +36,16 @@ public final class RegexpFunctions {
 
   public static void register(FunctionTable table) {
     ScalarFunction like = call -> compile(call, INT, 2, 2, RegexpFunctions::like);
-    table.add("regexp", ScalarFuncSig.RegexpSig, like);
-    table.add("regexp", ScalarFuncSig.RegexpUTF8Sig, like);
-    table.add("regexp_like", ScalarFuncSig.RegexpLikeSig, like);
+    table.add(ScalarFuncSig.RegexpSig, like);
+    table.add(ScalarFuncSig.RegexpUTF8Sig, like);
+    table.add(ScalarFuncSig.RegexpLikeSig, like);
     table.add(
-        "regexp_substr",
         ScalarFuncSig.RegexpSubstrSig,
         call -> compile(call, STRING, 2, 4, RegexpFunctions::substring));
     table.add(
-        "regexp_instr",
         ScalarFuncSig.RegexpInStrSig,
         call -> compile(call, INT, 2, 5, (row, pattern, _) -> position(row, pattern, call)));
     table.add(
-        "regexp_replace",
         ScalarFuncSig.RegexpReplaceSig,
         call -> compile(call, STRING, 3, 5, RegexpFunctions::replace));
   }

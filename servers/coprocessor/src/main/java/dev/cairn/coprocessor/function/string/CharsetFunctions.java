@@ -17,8 +17,8 @@ final class CharsetFunctions {
   private CharsetFunctions() {}
 
   static void register(FunctionTable table) {
-    table.add("to_binary", ScalarFuncSig.ToBinary, CharsetFunctions::toBinary);
-    table.add("from_binary", ScalarFuncSig.FromBinary, CharsetFunctions::fromBinary);
+    table.add(ScalarFuncSig.ToBinary, CharsetFunctions::toBinary);
+    table.add(ScalarFuncSig.FromBinary, CharsetFunctions::fromBinary);
   }
 
   private static Expression toBinary(Call call) {

@@ -24,7 +24,6 @@ final class ConcatFunctions {
 
   static void register(FunctionTable table) {
     table.add(
-        "concat",
         ScalarFuncSig.Concat,
         call -> {
           RowFunction concat = row -> concat(row, call.context());
@@ -33,11 +32,9 @@ final class ConcatFunctions {
               : strings(call, 1).withNulls(concat);
         });
     table.add(
-        "concat_ws",
         ScalarFuncSig.ConcatWS,
         call -> strings(call, 2).withLaterNulls(row -> concatWithSeparator(row, call.context())));
     table.add(
-        "space",
         ScalarFuncSig.Space,
         call -> call.expect(STRING, INT).eager(row -> space(row, call.context())));
   }

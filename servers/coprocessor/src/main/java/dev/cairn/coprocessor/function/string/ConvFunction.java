@@ -19,7 +19,6 @@ final class ConvFunction {
 
   static void register(FunctionTable table) {
     table.add(
-        "conv",
         ScalarFuncSig.Conv,
         call -> call.expect(STRING, STRING, INT, INT).strict(ConvFunction::convert));
   }

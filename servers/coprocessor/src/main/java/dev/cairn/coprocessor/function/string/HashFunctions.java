@@ -19,13 +19,11 @@ final class HashFunctions {
   private HashFunctions() {}
 
   static void register(FunctionTable table) {
-    table.add("crc32", ScalarFuncSig.CRC32, call -> measuring(call, HashFunctions::crc32));
-    table.add("md5", ScalarFuncSig.MD5, call -> mapping(call, data -> digest("MD5", data)));
-    table.add("sha1", ScalarFuncSig.SHA1, call -> mapping(call, data -> digest("SHA-1", data)));
+    table.add(ScalarFuncSig.CRC32, call -> measuring(call, HashFunctions::crc32));
+    table.add(ScalarFuncSig.MD5, call -> mapping(call, data -> digest("MD5", data)));
+    table.add(ScalarFuncSig.SHA1, call -> mapping(call, data -> digest("SHA-1", data)));
     table.add(
-        "sha2",
-        ScalarFuncSig.SHA2,
-        call -> call.expect(STRING, STRING, INT).eager(HashFunctions::sha2));
+        ScalarFuncSig.SHA2, call -> call.expect(STRING, STRING, INT).eager(HashFunctions::sha2));
   }
 
   private static long crc32(byte[] data) {

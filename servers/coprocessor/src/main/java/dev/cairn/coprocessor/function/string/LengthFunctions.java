@@ -15,18 +15,14 @@ final class LengthFunctions {
   private LengthFunctions() {}
 
   static void register(FunctionTable table) {
-    table.add("length", ScalarFuncSig.Length, call -> measuring(call, text -> text.length));
+    table.add(ScalarFuncSig.Length, call -> measuring(call, text -> text.length));
+    table.add(ScalarFuncSig.BitLength, call -> measuring(call, text -> 8L * text.length));
+    table.add(ScalarFuncSig.CharLength, call -> measuring(call, text -> text.length));
+    table.add(ScalarFuncSig.CharLengthUTF8, call -> measuring(call, Utf8::count));
     table.add(
-        "bit_length", ScalarFuncSig.BitLength, call -> measuring(call, text -> 8L * text.length));
-    table.add(
-        "char_length", ScalarFuncSig.CharLength, call -> measuring(call, text -> text.length));
-    table.add("char_length", ScalarFuncSig.CharLengthUTF8, call -> measuring(call, Utf8::count));
-    table.add(
-        "ascii",
         ScalarFuncSig.ASCII,
         call -> measuring(call, text -> text.length == 0 ? 0 : text[0] & 0xFF));
     table.add(
-        "uncompressed_length",
         ScalarFuncSig.UncompressedLength,
         call -> measuring(call, data -> uncompressedLength(data, call.context())));
   }

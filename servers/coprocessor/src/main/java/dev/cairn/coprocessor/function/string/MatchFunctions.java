@@ -24,21 +24,17 @@ final class MatchFunctions {
 
   static void register(FunctionTable table) {
     table.add(
-        "like",
-        ScalarFuncSig.LikeSig,
-        call -> call.expect(INT, STRING, STRING, INT).eager(new Like(call)));
-    table.add("strcmp", ScalarFuncSig.Strcmp, MatchFunctions::strcmp);
+        ScalarFuncSig.LikeSig, call -> call.expect(INT, STRING, STRING, INT).eager(new Like(call)));
+    table.add(ScalarFuncSig.Strcmp, MatchFunctions::strcmp);
     table.add(
-        "field",
         ScalarFuncSig.FieldInt,
         call -> new FieldExpression(call, INT, (a, b, row) -> a.getLong(row) == b.getLong(row)));
     table.add(
-        "field",
         ScalarFuncSig.FieldReal,
         call ->
             new FieldExpression(call, REAL, (a, b, row) -> a.getDouble(row) == b.getDouble(row)));
-    table.add("field", ScalarFuncSig.FieldString, MatchFunctions::fieldOfStrings);
-    table.add("elt", ScalarFuncSig.Elt, EltExpression::new);
+    table.add(ScalarFuncSig.FieldString, MatchFunctions::fieldOfStrings);
+    table.add(ScalarFuncSig.Elt, EltExpression::new);
   }
 
   private static Expression strcmp(Call call) {

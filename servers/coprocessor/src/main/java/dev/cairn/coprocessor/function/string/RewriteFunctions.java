@@ -24,27 +24,22 @@ final class RewriteFunctions {
   private RewriteFunctions() {}
 
   static void register(FunctionTable table) {
-    table.add("upper", ScalarFuncSig.Upper, call -> mapping(call, text -> text));
-    table.add("lower", ScalarFuncSig.Lower, call -> mapping(call, text -> text));
-    table.add("upper", ScalarFuncSig.UpperUTF8, call -> changeCase(call, LetterCase.UPPER));
-    table.add("lower", ScalarFuncSig.LowerUTF8, call -> changeCase(call, LetterCase.LOWER));
+    table.add(ScalarFuncSig.Upper, call -> mapping(call, text -> text));
+    table.add(ScalarFuncSig.Lower, call -> mapping(call, text -> text));
+    table.add(ScalarFuncSig.UpperUTF8, call -> changeCase(call, LetterCase.UPPER));
+    table.add(ScalarFuncSig.LowerUTF8, call -> changeCase(call, LetterCase.LOWER));
+    table.add(ScalarFuncSig.Reverse, call -> mapping(call, RewriteFunctions::reverseBytes));
     table.add(
-        "reverse", ScalarFuncSig.Reverse, call -> mapping(call, RewriteFunctions::reverseBytes));
-    table.add(
-        "reverse",
         ScalarFuncSig.ReverseUTF8,
         call -> mapping(call, text -> reverseCharacters(Utf8.repair(text))));
     table.add(
-        "replace",
         ScalarFuncSig.Replace,
         call ->
             call.expect(STRING, STRING, STRING, STRING).eager(new ReplaceFunction(call.context())));
     table.add(
-        "hex",
         ScalarFuncSig.HexStrArg,
         call -> call.expect(STRING, STRING).eager(RewriteFunctions::hexOfString));
     table.add(
-        "hex",
         ScalarFuncSig.HexIntArg,
         call -> call.expect(STRING, INT).eager(RewriteFunctions::hexOfInteger));
   }

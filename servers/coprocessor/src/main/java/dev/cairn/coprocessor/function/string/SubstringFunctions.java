@@ -38,14 +38,14 @@ final class SubstringFunctions {
   }
 
   static void register(FunctionTable table) {
-    table.add("substring", ScalarFuncSig.Substring2Args, call -> suffix(call, Unit.BYTE));
-    table.add("substring", ScalarFuncSig.Substring2ArgsUTF8, call -> suffix(call, Unit.CHARACTER));
-    table.add("substring", ScalarFuncSig.Substring3Args, call -> middle(call, Unit.BYTE));
-    table.add("substring", ScalarFuncSig.Substring3ArgsUTF8, call -> middle(call, Unit.CHARACTER));
-    table.add("right", ScalarFuncSig.Right, call -> right(call, Unit.BYTE));
-    table.add("right", ScalarFuncSig.RightUTF8, call -> right(call, Unit.CHARACTER));
-    table.add("ltrim", ScalarFuncSig.LTrim, call -> mapping(call, SubstringFunctions::trimLeft));
-    table.add("rtrim", ScalarFuncSig.RTrim, call -> mapping(call, SubstringFunctions::trimRight));
+    table.add(ScalarFuncSig.Substring2Args, call -> suffix(call, Unit.BYTE));
+    table.add(ScalarFuncSig.Substring2ArgsUTF8, call -> suffix(call, Unit.CHARACTER));
+    table.add(ScalarFuncSig.Substring3Args, call -> middle(call, Unit.BYTE));
+    table.add(ScalarFuncSig.Substring3ArgsUTF8, call -> middle(call, Unit.CHARACTER));
+    table.add(ScalarFuncSig.Right, call -> right(call, Unit.BYTE));
+    table.add(ScalarFuncSig.RightUTF8, call -> right(call, Unit.CHARACTER));
+    table.add(ScalarFuncSig.LTrim, call -> mapping(call, SubstringFunctions::trimLeft));
+    table.add(ScalarFuncSig.RTrim, call -> mapping(call, SubstringFunctions::trimRight));
   }
 
   private static Expression suffix(Call call, Unit unit) {

@@ -35,15 +35,12 @@ final class UuidFunctions {
 
   static void register(FunctionTable table) {
     table.add(
-        "uuid",
         ScalarFuncSig.UUID,
         call -> call.expect(STRING).eager(row -> row.setBytes(generate(call.context()))));
     table.add(
-        "uuid_version",
         ScalarFuncSig.UUIDVersion,
         call -> StringFunctions.measuring(call, text -> version(highBits(text, "uuid_version"))));
     table.add(
-        "uuid_timestamp",
         ScalarFuncSig.UUIDTimestamp,
         call -> call.expect(DECIMAL, STRING).eager(UuidFunctions::timestamp));
   }

@@ -26,23 +26,22 @@ final class CalendarFunctions {
   private CalendarFunctions() {}
 
   static void register(FunctionTable table) {
-    table.add("year", ScalarFuncSig.Year, field(DateTime::year));
-    table.add("month", ScalarFuncSig.Month, field(DateTime::month));
-    table.add("dayofmonth", ScalarFuncSig.DayOfMonth, field(DateTime::day));
-    table.add("dayofweek", ScalarFuncSig.DayOfWeek, ofDay(time -> DayNumbers.weekday(time) + 1));
-    table.add("dayofyear", ScalarFuncSig.DayOfYear, ofDay(DayNumbers::dayOfYear));
-    table.add("week", ScalarFuncSig.WeekWithMode, CalendarFunctions::weekWithMode);
+    table.add(ScalarFuncSig.Year, field(DateTime::year));
+    table.add(ScalarFuncSig.Month, field(DateTime::month));
+    table.add(ScalarFuncSig.DayOfMonth, field(DateTime::day));
+    table.add(ScalarFuncSig.DayOfWeek, ofDay(time -> DayNumbers.weekday(time) + 1));
+    table.add(ScalarFuncSig.DayOfYear, ofDay(DayNumbers::dayOfYear));
+    table.add(ScalarFuncSig.WeekWithMode, CalendarFunctions::weekWithMode);
     // TiDB does not send default_week_format.
-    table.add("week", ScalarFuncSig.WeekWithoutMode, week(0));
-    table.add("weekofyear", ScalarFuncSig.WeekOfYear, week(Week.ISO));
-    table.add("monthname", ScalarFuncSig.MonthName, CalendarFunctions::monthName);
-    table.add("date", ScalarFuncSig.Date, CalendarFunctions::date);
-    table.add("date_format", ScalarFuncSig.DateFormatSig, CalendarFunctions::dateFormat);
-    table.add("datediff", ScalarFuncSig.DateDiff, CalendarFunctions::dateDiff);
-    table.add("timestampdiff", ScalarFuncSig.TimestampDiff, CalendarFunctions::timestampDiff);
-    table.add("makedate", ScalarFuncSig.MakeDate, CalendarFunctions::makeDate);
+    table.add(ScalarFuncSig.WeekWithoutMode, week(0));
+    table.add(ScalarFuncSig.WeekOfYear, week(Week.ISO));
+    table.add(ScalarFuncSig.MonthName, CalendarFunctions::monthName);
+    table.add(ScalarFuncSig.Date, CalendarFunctions::date);
+    table.add(ScalarFuncSig.DateFormatSig, CalendarFunctions::dateFormat);
+    table.add(ScalarFuncSig.DateDiff, CalendarFunctions::dateDiff);
+    table.add(ScalarFuncSig.TimestampDiff, CalendarFunctions::timestampDiff);
+    table.add(ScalarFuncSig.MakeDate, CalendarFunctions::makeDate);
     table.add(
-        "from_days",
         ScalarFuncSig.FromDays,
         call ->
             call.expect(EvalType.DATETIME, EvalType.INT)

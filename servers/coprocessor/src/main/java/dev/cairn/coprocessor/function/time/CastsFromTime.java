@@ -21,14 +21,14 @@ final class CastsFromTime {
   private CastsFromTime() {}
 
   static void register(FunctionTable table) {
-    table.add("cast", ScalarFuncSig.CastTimeAsInt, CastsFromTime::dateTimeToInteger);
-    table.add("cast", ScalarFuncSig.CastTimeAsReal, toReal(EvalType.DATETIME));
-    table.add("cast", ScalarFuncSig.CastTimeAsDecimal, toDecimal(EvalType.DATETIME));
-    table.add("cast", ScalarFuncSig.CastTimeAsString, toText(EvalType.DATETIME));
-    table.add("cast", ScalarFuncSig.CastDurationAsInt, CastsFromTime::durationToInteger);
-    table.add("cast", ScalarFuncSig.CastDurationAsReal, toReal(EvalType.DURATION));
-    table.add("cast", ScalarFuncSig.CastDurationAsDecimal, toDecimal(EvalType.DURATION));
-    table.add("cast", ScalarFuncSig.CastDurationAsString, toText(EvalType.DURATION));
+    table.add(ScalarFuncSig.CastTimeAsInt, CastsFromTime::dateTimeToInteger);
+    table.add(ScalarFuncSig.CastTimeAsReal, toReal(EvalType.DATETIME));
+    table.add(ScalarFuncSig.CastTimeAsDecimal, toDecimal(EvalType.DATETIME));
+    table.add(ScalarFuncSig.CastTimeAsString, toText(EvalType.DATETIME));
+    table.add(ScalarFuncSig.CastDurationAsInt, CastsFromTime::durationToInteger);
+    table.add(ScalarFuncSig.CastDurationAsReal, toReal(EvalType.DURATION));
+    table.add(ScalarFuncSig.CastDurationAsDecimal, toDecimal(EvalType.DURATION));
+    table.add(ScalarFuncSig.CastDurationAsString, toText(EvalType.DURATION));
   }
 
   private static Expression dateTimeToInteger(Call call) {

@@ -33,8 +33,8 @@ final class CastsToTime {
         EvalType.DECIMAL,
         (call, row) -> fromNumber(call, row.decimal(0).toFullString()));
     toDateTime(table, ScalarFuncSig.CastStringAsTime, EvalType.STRING, CastsToTime::fromString);
-    table.add("cast", ScalarFuncSig.CastTimeAsTime, CastsToTime::fromDateTime);
-    table.add("cast", ScalarFuncSig.CastDurationAsTime, CastsToTime::fromDuration);
+    table.add(ScalarFuncSig.CastTimeAsTime, CastsToTime::fromDateTime);
+    table.add(ScalarFuncSig.CastDurationAsTime, CastsToTime::fromDuration);
 
     toDuration(
         table,
@@ -57,14 +57,12 @@ final class CastsToTime {
         EvalType.STRING,
         (call, row) -> parseDuration(call, TimeArguments.text(row, 0)));
     table.add(
-        "cast",
         ScalarFuncSig.CastTimeAsDuration,
         call ->
             call.expect(EvalType.DURATION, EvalType.DATETIME)
                 .strict(row ->
                     row.setInteger(DateTimes.toDuration(row.dateTime(0), call.type().decimals()))));
     table.add(
-        "cast",
         ScalarFuncSig.CastDurationAsDuration,
         call ->
             call.expect(EvalType.DURATION, EvalType.DURATION)
@@ -78,7 +76,6 @@ final class CastsToTime {
       EvalType from,
       BiFunction<Call, Row, DateTime> parser) {
     table.add(
-        "cast",
         signature,
         unchecked -> {
           var call = unchecked.expect(EvalType.DATETIME, from);
@@ -156,7 +153,6 @@ final class CastsToTime {
       EvalType from,
       BiFunction<Call, Row, DurationParser.Result> parser) {
     table.add(
-        "cast",
         signature,
         unchecked -> {
           var call = unchecked.expect(EvalType.DURATION, from);

@@ -73,7 +73,6 @@ final class DateArithmetic {
       FunctionTable table, String suffix, EvalType result, EvalType date, EvalType interval) {
     for (boolean subtracts : List.of(false, true)) {
       table.add(
-          subtracts ? "date_sub" : "date_add",
           ScalarFuncSig.valueOf((subtracts ? "SubDate" : "AddDate") + suffix),
           call ->
               new DateArithmetic(call.expect(result, date, interval, EvalType.STRING), subtracts)

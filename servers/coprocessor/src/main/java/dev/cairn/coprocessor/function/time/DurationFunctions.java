@@ -18,18 +18,16 @@ final class DurationFunctions {
   private DurationFunctions() {}
 
   static void register(FunctionTable table) {
-    table.add("hour", ScalarFuncSig.Hour, field(TimeValues::hour));
-    table.add("minute", ScalarFuncSig.Minute, field(TimeValues::minute));
-    table.add("second", ScalarFuncSig.Second, field(TimeValues::second));
-    table.add("microsecond", ScalarFuncSig.MicroSecond, field(TimeValues::microsecond));
+    table.add(ScalarFuncSig.Hour, field(TimeValues::hour));
+    table.add(ScalarFuncSig.Minute, field(TimeValues::minute));
+    table.add(ScalarFuncSig.Second, field(TimeValues::second));
+    table.add(ScalarFuncSig.MicroSecond, field(TimeValues::microsecond));
     table.add(
-        "time_to_sec",
         ScalarFuncSig.TimeToSec,
         call ->
             call.expect(EvalType.INT, EvalType.DURATION)
                 .strict(row -> row.setInteger(row.integer(0) / TimeValues.SECOND)));
     table.add(
-        "maketime",
         ScalarFuncSig.MakeTime,
         call ->
             call.expect(EvalType.DURATION, EvalType.INT, EvalType.INT, EvalType.REAL)

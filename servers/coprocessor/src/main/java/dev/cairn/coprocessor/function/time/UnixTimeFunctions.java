@@ -37,21 +37,18 @@ final class UnixTimeFunctions {
   private UnixTimeFunctions() {}
 
   static void register(FunctionTable table) {
-    table.add("unix_timestamp", ScalarFuncSig.UnixTimestampInt, UnixTimeFunctions::toInteger);
-    table.add("unix_timestamp", ScalarFuncSig.UnixTimestampDec, UnixTimeFunctions::toDecimal);
+    table.add(ScalarFuncSig.UnixTimestampInt, UnixTimeFunctions::toInteger);
+    table.add(ScalarFuncSig.UnixTimestampDec, UnixTimeFunctions::toDecimal);
     table.add(
-        "from_unixtime",
         ScalarFuncSig.FromUnixTime1Arg,
         call ->
             call.expect(EvalType.DATETIME, EvalType.DECIMAL)
                 .strict(row -> row.setDateTime(fromSeconds(call, row))));
-    table.add("from_unixtime", ScalarFuncSig.FromUnixTime2Arg, UnixTimeFunctions::formatted);
+    table.add(ScalarFuncSig.FromUnixTime2Arg, UnixTimeFunctions::formatted);
     table.add(
-        "sysdate",
         ScalarFuncSig.SysDateWithoutFsp,
         call -> call.expect(EvalType.DATETIME).strict(row -> row.setDateTime(now(call, 0))));
     table.add(
-        "sysdate",
         ScalarFuncSig.SysDateWithFsp,
         call ->
             call.expect(EvalType.DATETIME, EvalType.INT)

@@ -15,6 +15,7 @@ import dev.cairn.multiraft.transport.OutgoingSnapshot;
 import dev.cairn.multiraft.transport.Transport;
 import dev.cairn.multiraft.transport.TransportListener;
 import dev.cairn.multiraft.transport.grpc.GrpcTransport;
+import dev.cairn.multiraft.transport.grpc.LinkConfig;
 import dev.cairn.multiraft.transport.grpc.RaftReceiver;
 import dev.cairn.multiraft.transport.grpc.Recipient;
 import dev.cairn.multiraft.transport.grpc.SnapshotLimits;
@@ -88,7 +89,12 @@ public final class PeerConnections implements AutoCloseable {
       closeActions.push(channels::close);
       this.transport =
           new GrpcTransport(
-              membership::firstClusterId, this::findAddress, channels, new ByteRateLimiter(0), env);
+              membership::firstClusterId,
+              this::findAddress,
+              channels,
+              new ByteRateLimiter(0),
+              env,
+              LinkConfig.DEFAULT);
       closeActions.push(transport::close);
     }
   }

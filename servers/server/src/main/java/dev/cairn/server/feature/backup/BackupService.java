@@ -11,6 +11,7 @@ import dev.cairn.backup.storage.StreamingStorage;
 import dev.cairn.base.env.Env;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.server.grpc.StartupGate;
+import dev.cairn.server.handler.UnaryCalls;
 import dev.cairn.store.Store;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -60,7 +61,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
   public void backup(BackupRequest request, StreamObserver<BackupResponse> out) {
     for (long requested : List.of(request.getClusterId(), request.getContext().getClusterId())) {
       if (requested != 0 && requested != clusterId) {
-        respondOnce(out, BackupResponder.clusterMismatch(clusterId, requested));
+        UnaryCalls.respond(out, BackupResponder.clusterMismatch(clusterId, requested));
         return;
       }
     }
@@ -76,11 +77,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
     try {
       parsed = BackupRequestParser.parse(request);
     } catch (IllegalArgumentException e) {
-      out.onError(
-          Status.INVALID_ARGUMENT
-              .withDescription(e.getMessage())
-              .withCause(e)
-              .asRuntimeException());
+      UnaryCalls.fail(out, Status.INVALID_ARGUMENT.withCause(e), e.getMessage());
       return;
     }
     Function<OutageWait, ExternalStorage> storage =
@@ -94,7 +91,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
             brParser.format(),
             request.getCairn().getAcceptsDamage());
     if (!startJob(out, store -> worker.start(store, parsed.spec(), storage, responder))) {
-      out.onError(Status.UNAVAILABLE.withDescription(BUSY).asRuntimeException());
+      UnaryCalls.fail(out, Status.UNAVAILABLE, BUSY);
     }
   }
 
@@ -105,7 +102,7 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
       parsed = brParser.parse(request);
       policy.check(request.getStorageBackend(), parsed.sst().cipher());
     } catch (IllegalArgumentException | StorageException e) {
-      respondOnce(out, BrResponder.failure(String.valueOf(e.getMessage())));
+      UnaryCalls.respond(out, BrResponder.failure(String.valueOf(e.getMessage())));
       return;
     }
     var backend = request.getStorageBackend();
@@ -114,7 +111,8 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
     if (!startJob(
         out,
         store -> worker.export(store, parsed.spec(), parsed.sst(), scratch, storage, responder))) {
-      respondOnce(out, BrResponder.retry(new RegionError.ServerBusy(BUSY, BUSY_BACKOFF_MILLIS)));
+      UnaryCalls.respond(
+          out, BrResponder.retry(new RegionError.ServerBusy(BUSY, BUSY_BACKOFF_MILLIS)));
     }
   }
 
@@ -139,10 +137,5 @@ public final class BackupService extends BackupGrpc.BackupImplBase {
         });
     cancel.set(start.apply(store));
     return cancel.get() != null;
-  }
-
-  private static void respondOnce(StreamObserver<BackupResponse> out, BackupResponse response) {
-    out.onNext(response);
-    out.onCompleted();
   }
 }

@@ -6,6 +6,7 @@ import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.error.CairnException;
+import dev.cairn.server.handler.UnaryCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.Semaphore;
 import kvproto.cairnpb.BackupStorageGrpc;
@@ -66,7 +67,6 @@ final class BackupStorageService extends BackupStorageGrpc.BackupStorageImplBase
   }
 
   private static void respond(StreamObserver<ProbeStorageResponse> out, String error) {
-    out.onNext(ProbeStorageResponse.newBuilder().setError(error).build());
-    out.onCompleted();
+    UnaryCalls.respond(out, ProbeStorageResponse.newBuilder().setError(error).build());
   }
 }

@@ -7,6 +7,7 @@ import dev.cairn.backup.log.RegionCheckpoint;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.rpc.placement.StoreToken;
 import dev.cairn.server.error.ErrorMapper;
+import dev.cairn.server.handler.UnaryCalls;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -74,8 +75,7 @@ public final class LogBackupService extends LogBackupGrpc.LogBackupImplBase {
         .setOnCancelHandler(() -> flush.cancel(false));
     var _ =
         flush.thenAccept(results -> {
-          response.onNext(toResponse(results));
-          response.onCompleted();
+          UnaryCalls.respond(response, toResponse(results));
         });
   }
 
@@ -121,8 +121,7 @@ public final class LogBackupService extends LogBackupGrpc.LogBackupImplBase {
                 .setEpochVersion(known.region().epoch().version()));
       }
     }
-    response.onNext(result.build());
-    response.onCompleted();
+    UnaryCalls.respond(response, result.build());
   }
 
   @Override

@@ -11,14 +11,13 @@ import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.rpc.channel.WireBytes;
 import dev.cairn.server.extension.RequestPaths;
 import dev.cairn.server.extension.StoreContext;
-import dev.cairn.server.grpc.NetworkMemory;
 import dev.cairn.server.handler.ResponseCallback;
+import dev.cairn.server.handler.UnaryCalls;
 import dev.cairn.server.handler.WriteGuard;
 import dev.cairn.server.handler.WrittenKeys;
 import dev.cairn.store.Store;
 import dev.cairn.store.tracking.WriteTrackers;
 import io.grpc.Status;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -51,7 +50,7 @@ final class RawUndoService extends RawUndoGrpc.RawUndoImplBase {
   public void startTracking(TrackedRange request, StreamObserver<TrackingResponse> out) {
     var range = toRange(request);
     if (range == null) {
-      out.onError(Status.INVALID_ARGUMENT.withDescription(INVALID_RANGE).asRuntimeException());
+      UnaryCalls.fail(out, Status.INVALID_ARGUMENT, INVALID_RANGE);
     } else {
       change(out, trackers -> trackers.start(request.getTracker(), range));
     }
@@ -121,7 +120,7 @@ final class RawUndoService extends RawUndoGrpc.RawUndoImplBase {
   public void write(UndoWriteRequest request, StreamObserver<UndoWriteResponse> out) {
     var range = toRange(request.getRange());
     var store = context.gate().store();
-    var callback = callback(out);
+    var callback = UnaryCalls.callback(out);
     var redirect = kv.redirect(request.getContext().getRegionId());
     if (range == null || !request.getChangesList().stream().allMatch(this::isValid)) {
       callback.send(
@@ -174,9 +173,9 @@ final class RawUndoService extends RawUndoGrpc.RawUndoImplBase {
   private <R> void serve(StreamObserver<R> out, BiConsumer<Store, ResponseCallback<R>> handler) {
     var store = context.gate().store();
     if (store == null) {
-      out.onError(Status.UNAVAILABLE.withDescription("the store is starting").asRuntimeException());
+      UnaryCalls.fail(out, Status.UNAVAILABLE, "the store is starting");
     } else {
-      handler.accept(store, callback(out));
+      handler.accept(store, UnaryCalls.callback(out));
     }
   }
 
@@ -188,17 +187,5 @@ final class RawUndoService extends RawUndoGrpc.RawUndoImplBase {
 
   private static Key toKey(ByteString bytes) {
     return Key.of(bytes.toByteArray());
-  }
-
-  private static <R> ResponseCallback<R> callback(StreamObserver<R> out) {
-    // With a cancel handler set, responding to a disconnected client does not throw.
-    ((ServerCallStreamObserver<R>) out).setOnCancelHandler(() -> {});
-    return response -> {
-      var _ =
-          NetworkMemory.trySend(() -> {
-            out.onNext(response);
-            out.onCompleted();
-          });
-    };
   }
 }

@@ -8,6 +8,7 @@ import dev.cairn.server.grpc.NetworkMemory;
 import dev.cairn.server.handler.BulkWrites;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.ResponseCallback;
+import dev.cairn.server.handler.UnaryCalls;
 import dev.cairn.server.handler.WriteGuard;
 import dev.cairn.server.handler.WrittenKeys;
 import dev.cairn.server.raw.RawRules;
@@ -62,8 +63,7 @@ final class RestoreService extends RestoreGrpc.RestoreImplBase {
       RestoreDescribeRequest request, StreamObserver<RestoreDescribeResponse> observer) {
     // Only a store that is starting redirects without a Region. It does not know the format level.
     if (write.kv().redirect(/* region= */ 0) != null) {
-      observer.onError(
-          Status.UNAVAILABLE.withDescription("the store is starting").asRuntimeException());
+      UnaryCalls.fail(observer, Status.UNAVAILABLE, "the store is starting");
       return;
     }
     var response =
@@ -105,10 +105,7 @@ final class RestoreService extends RestoreGrpc.RestoreImplBase {
                     if (failure == null) {
                       callback.send(SyncSafePointsResponse.getDefaultInstance());
                     } else {
-                      observer.onError(
-                          Status.UNAVAILABLE
-                              .withDescription(failure.getMessage())
-                              .asRuntimeException());
+                      UnaryCalls.fail(observer, Status.UNAVAILABLE, failure.getMessage());
                     }
                   });
         });
@@ -136,15 +133,11 @@ final class RestoreService extends RestoreGrpc.RestoreImplBase {
     ((ServerCallStreamObserver<R>) observer).setOnCancelHandler(() -> {});
     try {
       handler.accept(response -> {
-        var _ =
-            NetworkMemory.trySend(() -> {
-              observer.onNext(response);
-              observer.onCompleted();
-            });
+        var _ = NetworkMemory.trySend(() -> UnaryCalls.respond(observer, response));
       });
     } catch (RuntimeException bug) {
       onUnexpected.accept(bug);
-      observer.onError(Status.INTERNAL.withDescription(bug.toString()).asRuntimeException());
+      UnaryCalls.fail(observer, Status.INTERNAL, bug.toString());
     }
   }
 }

@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
 /// @param clients the names of the blocked clients
 /// @param keyspaces the keyspaces that are not enabled, by id, each as in `'shop' is disabled`
 record Blocks(Set<String> clients, Map<Integer, String> keyspaces) {
-  static final Blocks NONE = new Blocks(Set.of(), Map.of());
-
   /// They neither show nor change values. PD's GC scans locks, and may have a blocked client's
   /// name.
   private static final Set<String> PASSING =

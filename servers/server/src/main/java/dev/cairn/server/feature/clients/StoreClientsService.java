@@ -6,6 +6,7 @@ import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.rpc.placement.PdClient;
 import dev.cairn.server.extension.StoreContext;
 import dev.cairn.server.grpc.CallerNames;
+import dev.cairn.server.handler.UnaryCalls;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -61,14 +62,14 @@ final class StoreClientsService extends StoreClientsGrpc.StoreClientsImplBase {
     aborted.add(request.getStartTs());
     parts.loop.execute(() -> {
       try {
-        respond(
+        UnaryCalls.respond(
             out,
             PrepareAbortResponse.newBuilder()
                 .addAllLocks(parts.locks.find(request.getStartTs()))
                 .setIsApiV2(context.format() == RawFormat.V2)
                 .build());
       } catch (CorruptDataException e) {
-        fail(out, Status.UNAVAILABLE, "cannot read the locks: " + e.getMessage());
+        UnaryCalls.fail(out, Status.UNAVAILABLE, "cannot read the locks: " + e.getMessage());
       }
     });
   }
@@ -90,7 +91,7 @@ final class StoreClientsService extends StoreClientsGrpc.StoreClientsImplBase {
                     failure.getCause() instanceof UncheckedIOException unsaved
                         ? "it " + unsaved.getMessage() + ": " + unsaved.getCause()
                         : "it cannot read the blocks from PD";
-                fail(out, Status.UNAVAILABLE, reason);
+                UnaryCalls.fail(out, Status.UNAVAILABLE, reason);
                 return;
               }
               var current = blocks.current();
@@ -98,7 +99,7 @@ final class StoreClientsService extends StoreClientsGrpc.StoreClientsImplBase {
               if (!request.hasKeyspaceId()) {
                 auditor.accept(isBlocked ? "block client" : "unblock client", client);
               }
-              respond(
+              UnaryCalls.respond(
                   out,
                   SyncBlocksResponse.newBuilder()
                       .setIsBlocked(isBlocked)
@@ -115,11 +116,12 @@ final class StoreClientsService extends StoreClientsGrpc.StoreClientsImplBase {
     ((ServerCallStreamObserver<?>) out).setOnCancelHandler(() -> {});
     var parts = started;
     if (clusterId != context.clusterId()) {
-      fail(out, Status.INVALID_ARGUMENT, "the store at this address is of another cluster");
+      UnaryCalls.fail(
+          out, Status.INVALID_ARGUMENT, "the store at this address is of another cluster");
       return null;
     }
     if (parts == null) {
-      fail(out, Status.UNAVAILABLE, "it is starting");
+      UnaryCalls.fail(out, Status.UNAVAILABLE, "it is starting");
     }
     return parts;
   }
@@ -134,14 +136,5 @@ final class StoreClientsService extends StoreClientsGrpc.StoreClientsImplBase {
         ? (action, subject) -> access.audit(caller, action + " " + subject, "OK")
         : (action, subject) ->
             log.atInfo().addKeyValue("subject", subject).addKeyValue("by", client).log(action);
-  }
-
-  private static <R> void respond(StreamObserver<R> out, R response) {
-    out.onNext(response);
-    out.onCompleted();
-  }
-
-  private static void fail(StreamObserver<?> out, Status status, String reason) {
-    out.onError(status.withDescription(reason).asRuntimeException());
   }
 }

@@ -1,5 +1,6 @@
 package dev.cairn.server.feature.fence;
 
+import dev.cairn.server.handler.UnaryCalls;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import kvproto.cairnpb.StoreFencesGrpc;
@@ -26,9 +27,9 @@ final class StoreFenceService extends StoreFencesGrpc.StoreFencesImplBase {
   public void syncFences(SyncFencesRequest request, StreamObserver<SyncFencesResponse> out) {
     var started = follower;
     if (started == null) {
-      fail(out, Status.UNAVAILABLE, "the store is starting");
+      UnaryCalls.fail(out, Status.UNAVAILABLE, "the store is starting");
     } else if (request.getClusterId() != clusterId || request.getStoreId() != started.store()) {
-      fail(out, Status.FAILED_PRECONDITION, "another store has this address");
+      UnaryCalls.fail(out, Status.FAILED_PRECONDITION, "another store has this address");
     } else if (guard.isReady() && guard.fences().getRevision() >= request.getRevision()) {
       respond(out);
     } else {
@@ -39,22 +40,19 @@ final class StoreFenceService extends StoreFencesGrpc.StoreFencesImplBase {
                 if (failure == null) {
                   respond(out);
                 } else {
-                  fail(out, Status.UNAVAILABLE, "the store cannot get the fences from PD");
+                  UnaryCalls.fail(
+                      out, Status.UNAVAILABLE, "the store cannot get the fences from PD");
                 }
               });
     }
   }
 
   private void respond(StreamObserver<SyncFencesResponse> out) {
-    out.onNext(
+    UnaryCalls.respond(
+        out,
         SyncFencesResponse.newBuilder()
             .setEnforcedRevision(guard.enforcedRevision())
             .setKnownRevision(guard.fences().getRevision())
             .build());
-    out.onCompleted();
-  }
-
-  private static void fail(StreamObserver<?> out, Status status, String reason) {
-    out.onError(status.withDescription(reason).asRuntimeException());
   }
 }

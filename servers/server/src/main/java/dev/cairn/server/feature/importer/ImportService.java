@@ -4,6 +4,7 @@ import static java.util.Comparator.comparing;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.server.feature.importer.download.SstDownloader;
+import dev.cairn.server.handler.UnaryCalls;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
@@ -72,27 +73,20 @@ public final class ImportService extends ImportSSTGrpc.ImportSSTImplBase {
     this.duplicates = duplicates;
   }
 
-  private static <R> void respond(StreamObserver<R> observer, R response) {
-    observer.onNext(response);
-    observer.onCompleted();
-  }
-
   @Override
   public void switchMode(SwitchModeRequest request, StreamObserver<SwitchModeResponse> observer) {
     if (request.getMode() == SwitchMode.UNRECOGNIZED) {
-      observer.onError(
-          Status.INVALID_ARGUMENT
-              .withDescription("unknown import mode " + request.getModeValue())
-              .asRuntimeException());
+      UnaryCalls.fail(
+          observer, Status.INVALID_ARGUMENT, "unknown import mode " + request.getModeValue());
       return;
     }
     mode = request.getMode();
-    respond(observer, SwitchModeResponse.getDefaultInstance());
+    UnaryCalls.respond(observer, SwitchModeResponse.getDefaultInstance());
   }
 
   @Override
   public void getMode(GetModeRequest request, StreamObserver<GetModeResponse> observer) {
-    respond(observer, GetModeResponse.newBuilder().setMode(mode).build());
+    UnaryCalls.respond(observer, GetModeResponse.newBuilder().setMode(mode).build());
   }
 
   @Override
@@ -202,7 +196,7 @@ public final class ImportService extends ImportSSTGrpc.ImportSSTImplBase {
             .sorted(comparing(ImportStream::isWriteCf))
             .toList(),
         error ->
-            respond(
+            UnaryCalls.respond(
                 observer,
                 error == null
                     ? IngestResponse.getDefaultInstance()
@@ -217,18 +211,18 @@ public final class ImportService extends ImportSSTGrpc.ImportSSTImplBase {
 
   @Override
   public void clearFiles(ClearRequest request, StreamObserver<ClearResponse> observer) {
-    respond(observer, ClearResponse.getDefaultInstance());
+    UnaryCalls.respond(observer, ClearResponse.getDefaultInstance());
   }
 
   @Override
   public void addForcePartitionRange(
       AddPartitionRangeRequest request, StreamObserver<AddPartitionRangeResponse> observer) {
-    respond(observer, AddPartitionRangeResponse.getDefaultInstance());
+    UnaryCalls.respond(observer, AddPartitionRangeResponse.getDefaultInstance());
   }
 
   @Override
   public void removeForcePartitionRange(
       RemovePartitionRangeRequest request, StreamObserver<RemovePartitionRangeResponse> observer) {
-    respond(observer, RemovePartitionRangeResponse.getDefaultInstance());
+    UnaryCalls.respond(observer, RemovePartitionRangeResponse.getDefaultInstance());
   }
 }

@@ -14,14 +14,13 @@ import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.extension.RequestPaths;
 import dev.cairn.server.extension.StoreContext;
 import dev.cairn.server.extension.StoreExtension;
-import dev.cairn.server.grpc.NetworkMemory;
 import dev.cairn.server.handler.ReadExecutor;
 import dev.cairn.server.handler.RegionRequests;
 import dev.cairn.server.handler.ResponseCallback;
+import dev.cairn.server.handler.UnaryCalls;
 import dev.cairn.server.handler.WriteGuard;
 import dev.cairn.server.handler.WrittenKeys;
 import io.grpc.BindableService;
-import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import kvproto.cairnpb.CheckRecordsRequest;
@@ -56,7 +55,7 @@ public final class RecordsService extends RecordsGrpc.RecordsImplBase implements
 
   @Override
   public void check(CheckRecordsRequest request, StreamObserver<CheckRecordsResponse> out) {
-    var callback = callback(out);
+    var callback = UnaryCalls.callback(out);
     var start = toKey(request.getStartKey());
     var end = toKey(request.getEndKey());
     if (!end.isEmpty() && start.compareTo(end) > 0) {
@@ -73,7 +72,7 @@ public final class RecordsService extends RecordsGrpc.RecordsImplBase implements
 
   @Override
   public void repair(RepairRecordsRequest request, StreamObserver<RepairRecordsResponse> out) {
-    var callback = callback(out);
+    var callback = UnaryCalls.callback(out);
     var keys = request.getKeysList().stream().map(RecordsService::toKey).toList();
     var limit = context.txn().maxTsLimit();
     if (context.format() == RawFormat.V1TTL
@@ -130,17 +129,5 @@ public final class RecordsService extends RecordsGrpc.RecordsImplBase implements
 
   private static Key toKey(ByteString bytes) {
     return Key.of(bytes.toByteArray());
-  }
-
-  private static <R> ResponseCallback<R> callback(StreamObserver<R> out) {
-    // With a cancel handler set, responding to a disconnected client does not throw.
-    ((ServerCallStreamObserver<R>) out).setOnCancelHandler(() -> {});
-    return response -> {
-      var _ =
-          NetworkMemory.trySend(() -> {
-            out.onNext(response);
-            out.onCompleted();
-          });
-    };
   }
 }

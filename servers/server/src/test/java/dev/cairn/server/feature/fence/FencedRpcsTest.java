@@ -111,7 +111,7 @@ final class FencedRpcsTest {
               .withAddresses(anyPort, anyPort)
               .withPdEndpoints(List.of(pd.address()))
               .withDataDir(directory);
-      try (var store = StoreServer.start(env, loops, StoreServer.plan(config), config)) {
+      try (var store = StoreServer.start(env, loops, StoreServer.plan(config), config, null)) {
         var channel = channels.channel(store.address().toString());
         var methods = store.routes().stream().filter(route -> !route.contains(" ")).toList();
 

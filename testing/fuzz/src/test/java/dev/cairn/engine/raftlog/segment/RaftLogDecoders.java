@@ -1,5 +1,7 @@
 package dev.cairn.engine.raftlog.segment;
 
+import dev.cairn.base.bytes.Crc32c;
+import dev.cairn.base.config.ConfigRecords;
 import dev.cairn.base.env.MemoryDisk;
 import dev.cairn.engine.raftlog.HardStateRecord;
 import dev.cairn.engine.raftlog.LogEntry;
@@ -20,7 +22,7 @@ public final class RaftLogDecoders {
   private static final Path FIRST = DIRECTORY.resolve(SegmentFormat.fileName(1));
   private static final Path SECOND = DIRECTORY.resolve(SegmentFormat.fileName(2));
   private static final SegmentRaftLogConfig CONFIG =
-      SegmentRaftLogConfig.defaults().withPrewriteBytes(0);
+      ConfigRecords.copy(SegmentRaftLogConfig.defaults(), Map.of("prewriteBytes", 0));
   private static final int BODY = SegmentFormat.FILE_HEADER + SegmentFormat.BATCH_HEADER;
 
   private RaftLogDecoders() {}
@@ -126,7 +128,7 @@ public final class RaftLogDecoders {
   private static byte[] repair(byte[] file, int segment) {
     int check = SegmentFormat.FILE_HEADER - Integer.BYTES;
     if (file.length >= SegmentFormat.FILE_HEADER) {
-      SegmentFormat.putInt(file, check, SegmentFormat.checksum(file, 0, check));
+      SegmentFormat.putInt(file, check, Crc32c.of(file, 0, check));
     }
     for (int at : batchOffsets(file)) {
       byte[] body = bodyOf(file, at);
@@ -135,7 +137,7 @@ public final class RaftLogDecoders {
           new SegmentFormat.BatchHeader(
               SegmentFormat.getLong(file, at + 8),
               SegmentFormat.getInt(file, at + 16),
-              SegmentFormat.checksum(body, 0, body.length),
+              Crc32c.of(body, 0, body.length),
               SegmentFormat.getInt(file, at + 24));
       byte[] encoded = new byte[SegmentFormat.BATCH_HEADER];
       SegmentFormat.putBatchHeader(encoded, header, segment, at);

@@ -9,6 +9,7 @@ import dev.cairn.mvcc.record.RecordException;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.extension.RequestPaths;
 import dev.cairn.server.extension.StoreContext;
+import dev.cairn.server.handler.UnaryCalls;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -28,7 +29,6 @@ import kvproto.import_sstpb.SSTMeta;
 import kvproto.import_sstpb.SetDownloadSpeedLimitRequest;
 import kvproto.import_sstpb.SetDownloadSpeedLimitResponse;
 import kvproto.kvrpcpb.Context;
-import org.jspecify.annotations.Nullable;
 
 /// Serves the calls with which BR restores a backup.
 ///
@@ -107,9 +107,9 @@ public final class SstDownloader {
       StreamObserver<SetDownloadSpeedLimitResponse> observer) {
     try {
       limiter.set(request);
-      respond(observer, SetDownloadSpeedLimitResponse.getDefaultInstance());
+      UnaryCalls.respond(observer, SetDownloadSpeedLimitResponse.getDefaultInstance());
     } catch (RefusedException e) {
-      fail(observer, Status.INVALID_ARGUMENT, e.getMessage());
+      UnaryCalls.fail(observer, Status.INVALID_ARGUMENT, e.getMessage());
     }
   }
 
@@ -119,7 +119,8 @@ public final class SstDownloader {
     Runnable onEnd = () -> partners.onDownloadEnded(request.getName());
     if (!submit(downloads, observer, call -> download(request, call), onEnd)) {
       onEnd.run();
-      respond(observer, refusal(request, "too many downloads are waiting on this store"));
+      UnaryCalls.respond(
+          observer, refusal(request, "too many downloads are waiting on this store"));
     }
   }
 
@@ -160,13 +161,14 @@ public final class SstDownloader {
       var download = pending.get(meta);
       if (download == null) {
         var uuid = HexFormat.of().formatHex(meta.getUuid().toByteArray());
-        respond(observer, ingestError("download " + uuid + " not found or expired; repeat it"));
+        UnaryCalls.respond(
+            observer, ingestError("download " + uuid + " not found or expired; repeat it"));
         return;
       }
       layouts.add(new FileLayout(download, meta.getApiVersion(), context.rawRules()));
     }
     if (!submit(ingests, observer, call -> ingest(region, layouts, call), () -> {})) {
-      respond(observer, ingestError(ingestDependencies.quota().busyError()));
+      UnaryCalls.respond(observer, ingestError(ingestDependencies.quota().busyError()));
     }
   }
 
@@ -219,24 +221,15 @@ public final class SstDownloader {
         call.cancel();
       }
       call.checkActive();
-      respond(observer, work.apply(call));
+      UnaryCalls.respond(observer, work.apply(call));
     } catch (CancellationException _) {
       // A client that has cancelled does not get this.
-      fail(observer, Status.UNAVAILABLE, "the store is stopping");
+      UnaryCalls.fail(observer, Status.UNAVAILABLE, "the store is stopping");
     } catch (RuntimeException bug) {
-      fail(observer, Status.INTERNAL, bug.toString());
+      UnaryCalls.fail(observer, Status.INTERNAL, bug.toString());
       context.onRequestFailure().accept(bug);
     } finally {
       calls.remove(call);
     }
-  }
-
-  private static <R> void respond(StreamObserver<R> observer, R response) {
-    observer.onNext(response);
-    observer.onCompleted();
-  }
-
-  private static void fail(StreamObserver<?> observer, Status status, @Nullable String reason) {
-    observer.onError(status.withDescription(reason).asRuntimeException());
   }
 }
