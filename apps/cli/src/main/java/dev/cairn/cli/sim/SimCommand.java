@@ -23,11 +23,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -109,8 +111,11 @@ public final class SimCommand extends CliCommand {
       names = "--workload",
       paramLabel = "NAME",
       description =
-          "Client workload: raw, txn (transactions), serializable (such transactions, with scans), backup (both, with a log backup that is"
-              + " restored), saga (sagas and TCC with crashing coordinators), feed (replayed watches), lock (a counter under a lock), abort (transfers that are aborted) or function (counters with retried calls). Default: raw.")
+          "Client workload: raw, txn (transactions), serializable (such transactions, with scans),"
+              + " backup (both, with a log backup that is restored), saga (sagas and TCC with"
+              + " crashing coordinators), feed (replayed watches), lock (a counter under a lock),"
+              + " abort (transfers that are aborted) or function (counters with retried calls)."
+              + " Default: raw.")
   private String workload = WorkloadKind.RAW.label();
 
   @Option(
@@ -198,7 +203,9 @@ public final class SimCommand extends CliCommand {
 
   private SimulationSettings settings() {
     long chosen = seed != null ? seed : ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE);
-    var settings = SimulationSettings.of(chosen).with(parseOption(() -> WorkloadKind.of(workload)));
+    var settings =
+        SimulationSettings.of(chosen)
+            .with(parseLabel("workload", workload, WorkloadKind.values(), WorkloadKind::label));
     var change = crashIn;
     if (change != null) {
       settings = settings.crashingIn(parseOption(() -> CrashDrill.CrashPoint.of(change)));
@@ -221,7 +228,7 @@ public final class SimCommand extends CliCommand {
     var chosenMutant = mutant;
     return chosenMutant == null
         ? settings
-        : settings.with(parseOption(() -> Mutant.of(chosenMutant)));
+        : settings.with(parseLabel("mutant", chosenMutant, Mutant.values(), Mutant::label));
   }
 
   private ClusterTopology shape() {
@@ -250,10 +257,18 @@ public final class SimCommand extends CliCommand {
       kinds.addAll(FaultPlan.all());
     } else if (!faults.equals("none")) {
       for (String label : faults.split(",", -1)) {
-        kinds.add(parseOption(() -> FaultPlan.parseKind(label.strip())));
+        kinds.add(parseLabel("fault", label.strip(), FaultKind.values(), FaultKind::label));
       }
     }
     return Optional.of(parseOption(() -> FaultPlan.requireCompatible(kinds)));
+  }
+
+  private <T> T parseLabel(String what, String given, T[] values, Function<T, String> label) {
+    var labels = Arrays.stream(values).map(label).toList();
+    require(
+        labels.contains(given),
+        "unknown %s '%s'; valid values: %s".formatted(what, given, String.join(", ", labels)));
+    return values[labels.indexOf(given)];
   }
 
   private <T> T parseOption(Supplier<T> lookUp) {

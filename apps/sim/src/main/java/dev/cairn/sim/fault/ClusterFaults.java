@@ -8,6 +8,7 @@ import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.pd.schedule.scheduler.SchedulerController;
 import dev.cairn.sim.node.RangeCoverage;
+import dev.cairn.sim.node.SimPdServices;
 import dev.cairn.sim.node.StoreNode;
 import dev.cairn.store.command.ChangePeers;
 import dev.cairn.store.command.ChangePeers.PeerChange;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +46,10 @@ final class ClusterFaults {
     var known = services == null ? List.<RegionInfo>of() : services.driver().scan(KeyRange.ALL, 0);
     var led = known.stream().filter(info -> info.leader() != null).toList();
     return led.isEmpty() ? null : context.random().pick(led);
+  }
+
+  private <T> void callPd(Function<SimPdServices, T> request, Consumer<T> onResponse) {
+    context.cluster().pd().call(context.cluster().clients().getFirst(), request, onResponse);
   }
 
   private void sendToLeader(RegionInfo info, RegionScheduleCommand command) {
@@ -124,11 +130,7 @@ final class ClusterFaults {
   void scatter() {
     var info = randomRegion();
     if (info != null) {
-      var from = context.cluster().clients().getFirst();
-      context
-          .cluster()
-          .pd()
-          .call(from, services -> services.scatter(info.id()), this::traceScatter);
+      callPd(services -> services.scatter(info.id()), this::traceScatter);
     }
   }
 
@@ -138,14 +140,9 @@ final class ClusterFaults {
 
   void replacePdMember() {
     var name = context.randomPd().machine().name();
-    var from = context.cluster().clients().getFirst();
-    context
-        .cluster()
-        .pd()
-        .call(
-            from,
-            services -> services.replaceMember(name),
-            outcome -> context.traceFault("pd", FaultKind.PD_MEMBER, " " + outcome));
+    callPd(
+        services -> services.replaceMember(name),
+        outcome -> context.traceFault("pd", FaultKind.PD_MEMBER, " " + outcome));
   }
 
   /// Asks PD to split a Region. The operator runs for a while even if there is no split key.
@@ -153,37 +150,24 @@ final class ClusterFaults {
     var info = randomRegion();
     var services = context.cluster().pd().leaderServices();
     if (info != null && services != null && services.driver().regionCount() < REGIONS_MAX) {
-      var from = context.cluster().clients().getFirst();
-      context
-          .cluster()
-          .pd()
-          .call(
-              from,
-              pdLeader -> pdLeader.split(info.id()),
-              outcome -> context.traceFault("pd", FaultKind.SPLIT_WISH, " " + outcome));
+      callPd(
+          pdLeader -> pdLeader.split(info.id()),
+          outcome -> context.traceFault("pd", FaultKind.SPLIT_WISH, " " + outcome));
     }
   }
 
   void changePeers() {
-    var from = context.cluster().clients().getFirst();
-    context
-        .cluster()
-        .pd()
-        .call(from, services -> services.ids().next(), id -> changePeers(randomRegion(), id));
+    callPd(services -> services.ids().next(), id -> changePeers(randomRegion(), id));
   }
 
   /// Requests a conf change in every Region that the store leads.
   void changePeersLedBy(long store) {
-    var pd = context.cluster().pd();
-    var services = pd.leaderServices();
+    var services = context.cluster().pd().leaderServices();
     for (var info :
         services == null ? List.<RegionInfo>of() : services.driver().scan(KeyRange.ALL, 0)) {
       var leader = info.leader();
       if (leader != null && leader.store() == store) {
-        pd.call(
-            context.cluster().clients().getFirst(),
-            pdLeader -> pdLeader.ids().next(),
-            id -> changePeers(info, id));
+        callPd(pdLeader -> pdLeader.ids().next(), id -> changePeers(info, id));
       }
     }
   }
@@ -276,11 +260,8 @@ final class ClusterFaults {
   void changeReplicas() {
     int most = context.stores().size();
     int wanted = (int) context.random().between(VOTERS_MIN, most);
-    var pd = context.cluster().pd();
-    var from = context.cluster().clients().getFirst();
     context.traceFault("pd", FaultKind.REPLICAS, " " + wanted);
-    pd.call(
-        from,
+    callPd(
         services -> {
           services.driver().setMaxReplicas(wanted);
           return wanted;
@@ -295,17 +276,12 @@ final class ClusterFaults {
     if (services != null && services.driver().maxReplicas() == wanted) {
       return;
     }
-    var from = context.cluster().clients().getFirst();
-    context
-        .cluster()
-        .pd()
-        .call(
-            from,
-            pdLeader -> {
-              pdLeader.driver().setMaxReplicas(wanted);
-              return wanted;
-            },
-            _ -> {});
+    callPd(
+        pdLeader -> {
+          pdLeader.driver().setMaxReplicas(wanted);
+          return wanted;
+        },
+        _ -> {});
     context.after(RETRY_NANOS, this::restoreReplicas);
   }
 
@@ -328,16 +304,10 @@ final class ClusterFaults {
   }
 
   private void updateSchedulers(Function<SchedulerController, Object> update, Runnable done) {
-    context
-        .cluster()
-        .pd()
-        .call(
-            context.cluster().clients().getFirst(),
-            services ->
-                services
-                    .driver()
-                    .withCoordinator(scheduling -> update.apply(scheduling.schedulers())),
-            _ -> done.run());
+    callPd(
+        services ->
+            services.driver().withCoordinator(scheduling -> update.apply(scheduling.schedulers())),
+        _ -> done.run());
   }
 
   /// Whether the cluster can survive losing one store's data now: it is healthy, and every peer has
@@ -400,15 +370,8 @@ final class ClusterFaults {
       return;
     }
     long id = store.id();
-    var from = context.cluster().clients().getFirst();
     context.traceFault(node.machine().name(), FaultKind.OFFLINE, " store " + id);
-    context
-        .cluster()
-        .pd()
-        .call(
-            from,
-            services -> services.driver().takeOffline(id, false),
-            _ -> awaitTombstone(node, id));
+    callPd(services -> services.driver().takeOffline(id, false), _ -> awaitTombstone(node, id));
   }
 
   /// The number of stores that remain up once `leaving` is removed.
@@ -442,14 +405,7 @@ final class ClusterFaults {
   /// Purges the tombstones after an even store id, so that PD keeps only the id of some stores.
   private void purgeTombstonesIfEven(long id) {
     if (id % 2 == 0) {
-      var from = context.cluster().clients().getFirst();
-      context
-          .cluster()
-          .pd()
-          .call(
-              from,
-              services -> services.driver().withCluster(RaftCluster::purgeTombstones),
-              _ -> {});
+      callPd(services -> services.driver().withCluster(RaftCluster::purgeTombstones), _ -> {});
     }
   }
 }

@@ -1,7 +1,6 @@
 package dev.cairn.sim.fault;
 
 import dev.cairn.sim.runtime.SeededRandom;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
@@ -123,19 +122,5 @@ public record FaultPlan(Map<FaultKind, Long> meanNanos) {
   /// The kinds, in declaration order.
   public List<FaultKind> kinds() {
     return List.copyOf(meanNanos.keySet());
-  }
-
-  /// Parses a label; throws [IllegalArgumentException] if it is unknown.
-  public static FaultKind parseKind(String label) {
-    for (var kind : FaultKind.values()) {
-      if (kind.label().equals(label)) {
-        return kind;
-      }
-    }
-    throw new IllegalArgumentException(
-        "unknown fault '"
-            + label
-            + "'; valid values: "
-            + String.join(", ", Arrays.stream(FaultKind.values()).map(FaultKind::label).toList()));
   }
 }

@@ -1,6 +1,5 @@
 package dev.cairn.sim.node;
 
-import java.util.Arrays;
 import java.util.Locale;
 
 /// A known bug, injected to show that the checkers detect it.
@@ -128,19 +127,5 @@ public enum Mutant {
   /// The name on the command line, such as `lease-too-long`.
   public String label() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
-  }
-
-  /// Parses a label; throws [IllegalArgumentException] if it is unknown.
-  public static Mutant of(String label) {
-    for (var mutant : values()) {
-      if (mutant.label().equals(label)) {
-        return mutant;
-      }
-    }
-    throw new IllegalArgumentException(
-        "unknown mutant '"
-            + label
-            + "'; valid values: "
-            + String.join(", ", Arrays.stream(values()).map(Mutant::label).toList()));
   }
 }

@@ -1,5 +1,6 @@
 package dev.cairn.sim.runtime;
 
+import dev.cairn.base.env.RandomSource;
 import java.util.List;
 import java.util.SplittableRandom;
 
@@ -7,7 +8,7 @@ import java.util.SplittableRandom;
 /// one do not change the numbers that the others get.
 ///
 /// Not thread-safe.
-public final class SeededRandom {
+public final class SeededRandom implements RandomSource {
   private final SplittableRandom random;
 
   /// The root generator of a run.
@@ -24,11 +25,12 @@ public final class SeededRandom {
     return new SeededRandom(random.split());
   }
 
+  @Override
   public long nextLong() {
     return random.nextLong();
   }
 
-  /// Uniform from 0 inclusive to `bound` exclusive.
+  @Override
   public int nextInt(int bound) {
     return random.nextInt(bound);
   }

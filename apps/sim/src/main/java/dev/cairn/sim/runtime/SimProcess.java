@@ -31,7 +31,7 @@ public final class SimProcess {
     this.env =
         new Env(
             machine.clock().viewFor(this),
-            new SimRandomSource(machine.random().fork()),
+            machine.random().fork(),
             machine.disk().viewFor(this),
             loops);
   }

@@ -31,10 +31,7 @@ final class AbortWorkload implements Workload {
 
   @Override
   public void run() {
-    while (!client.control().isStopped()) {
-      var _ = SimTxnClient.attempt(this::abortOne);
-      client.think();
-    }
+    client.repeat(this::abortOne);
   }
 
   private boolean abortOne() {

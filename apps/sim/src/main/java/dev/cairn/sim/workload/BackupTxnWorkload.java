@@ -28,10 +28,7 @@ final class BackupTxnWorkload implements Workload {
 
   @Override
   public void run() {
-    while (!client.control().isStopped()) {
-      var _ = SimTxnClient.attempt(this::commitOne);
-      client.think();
-    }
+    client.repeat(this::commitOne);
   }
 
   private boolean commitOne() {

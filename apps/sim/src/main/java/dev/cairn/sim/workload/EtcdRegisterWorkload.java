@@ -1,5 +1,7 @@
 package dev.cairn.sim.workload;
 
+import static dev.cairn.sim.workload.SimTxnClient.bytes;
+
 import com.google.protobuf.ByteString;
 import dev.cairn.pd.service.etcd.EtcdCallback;
 import dev.cairn.pd.service.etcd.EtcdStore;
@@ -228,10 +230,6 @@ final class EtcdRegisterWorkload implements Workload {
 
   private String newValue() {
     return client.number() + "-" + values++;
-  }
-
-  private static ByteString bytes(String text) {
-    return ByteString.copyFromUtf8(text);
   }
 
   private static ByteString all() {

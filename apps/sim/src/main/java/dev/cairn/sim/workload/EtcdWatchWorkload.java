@@ -1,6 +1,7 @@
 package dev.cairn.sim.workload;
 
-import com.google.protobuf.ByteString;
+import static dev.cairn.sim.workload.SimTxnClient.bytes;
+
 import dev.cairn.pd.service.etcd.EtcdError;
 import dev.cairn.pd.service.etcd.WatchSink;
 import dev.cairn.pd.service.etcd.WatchStream;
@@ -126,10 +127,6 @@ final class EtcdWatchWorkload implements Workload {
             event.getKv().getModRevision(),
             event.getKv().getKey().toStringUtf8(),
             Optional.empty());
-  }
-
-  private static ByteString bytes(String text) {
-    return ByteString.copyFromUtf8(text);
   }
 
   /// Both ends of a connection with one watch. A lost response breaks it, like a real one.

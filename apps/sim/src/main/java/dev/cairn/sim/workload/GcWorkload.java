@@ -5,7 +5,6 @@ import dev.cairn.base.tso.Timestamps;
 import dev.cairn.client.txn.TxnCluster.Reply;
 import java.time.Duration;
 import java.util.function.LongConsumer;
-import kvproto.kvrpcpb.Context;
 import kvproto.kvrpcpb.Op;
 import kvproto.kvrpcpb.ScanLockRequest;
 import kvproto.kvrpcpb.ScanLockResponse;
@@ -43,11 +42,7 @@ final class GcWorkload implements Workload {
       if (led == null) {
         return;
       }
-      var context =
-          Context.newBuilder()
-              .setRegionId(led.region().getId())
-              .setRegionEpoch(led.region().getRegionEpoch())
-              .setPeer(led.leader());
+      var context = SimTxnCluster.leaderContext(led);
       var request = ScanLockRequest.newBuilder().setContext(context).setMaxVersion(target).build();
       Reply<ScanLockResponse> reply = cluster.call(led.leader(), request, INTERVAL);
       if (!(reply instanceof Reply.Response<ScanLockResponse>(var response))

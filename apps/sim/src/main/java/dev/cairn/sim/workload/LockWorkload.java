@@ -35,10 +35,7 @@ final class LockWorkload implements Workload {
   @Override
   public void run() {
     var locks = Locks.of(txn, client.machine().name()).withLease(length);
-    while (!client.control().isStopped()) {
-      var _ = SimTxnClient.attempt(() -> locks.tryAcquire(NAME).map(this::increment));
-      client.think();
-    }
+    client.repeat(() -> locks.tryAcquire(NAME).map(this::increment));
   }
 
   private long increment(Lease lease) {

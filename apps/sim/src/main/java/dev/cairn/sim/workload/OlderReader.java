@@ -135,12 +135,8 @@ final class OlderReader {
     if (led == null) {
       return null;
     }
-    var context =
-        Context.newBuilder()
-            .setRegionId(led.region().getId())
-            .setRegionEpoch(led.region().getRegionEpoch())
-            .setPeer(led.leader());
-    Reply<R> reply = cluster.call(led.leader(), request.apply(context.build()), TIMEOUT);
+    var context = SimTxnCluster.leaderContext(led);
+    Reply<R> reply = cluster.call(led.leader(), request.apply(context), TIMEOUT);
     return reply instanceof Reply.Response<R>(var response) ? response : null;
   }
 }

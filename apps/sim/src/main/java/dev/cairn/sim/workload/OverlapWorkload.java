@@ -39,14 +39,7 @@ final class OverlapWorkload implements Workload {
           .ifPresent(led ->
               cluster
                   .timestamp()
-                  .ifPresent(startTs ->
-                      write(
-                          Context.newBuilder()
-                              .setRegionId(led.region().getId())
-                              .setRegionEpoch(led.region().getRegionEpoch())
-                              .setPeer(led.leader())
-                              .build(),
-                          startTs)));
+                  .ifPresent(startTs -> write(SimTxnCluster.leaderContext(led), startTs)));
     }
   }
 

@@ -47,10 +47,7 @@ final class SerializableWorkload implements Workload {
 
   @Override
   public void run() {
-    while (!client.control().isStopped()) {
-      var _ = SimTxnClient.attempt(this::transact);
-      client.think();
-    }
+    client.repeat(this::transact);
   }
 
   private Status transact() {

@@ -91,6 +91,15 @@ final class SimTxnCluster implements TxnCluster {
         .map(this::led);
   }
 
+  /// The context of a request to the Region's leader.
+  static Context leaderContext(RegionLeader led) {
+    return Context.newBuilder()
+        .setRegionId(led.region().getId())
+        .setRegionEpoch(led.region().getRegionEpoch())
+        .setPeer(led.leader())
+        .build();
+  }
+
   private RegionLeader led(RegionInfo info) {
     var leader = info.leader();
     var region = RegionCodec.toProto(info.region());

@@ -55,10 +55,7 @@ final class TxnBankWorkload implements Workload {
 
   @Override
   public void run() {
-    while (!client.control().isStopped()) {
-      var _ = SimTxnClient.attempt(this::runOneOperation);
-      client.think();
-    }
+    client.repeat(this::runOneOperation);
   }
 
   private boolean runOneOperation() {

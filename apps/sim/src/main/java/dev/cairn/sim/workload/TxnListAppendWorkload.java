@@ -55,10 +55,7 @@ final class TxnListAppendWorkload implements Workload {
 
   @Override
   public void run() {
-    while (!client.control().isStopped()) {
-      var _ = SimTxnClient.attempt(this::transact);
-      client.think();
-    }
+    client.repeat(this::transact);
   }
 
   private String randomListKey() {

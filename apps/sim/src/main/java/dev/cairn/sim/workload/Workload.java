@@ -3,6 +3,7 @@ package dev.cairn.sim.workload;
 import dev.cairn.sim.node.SimulatedCluster;
 import dev.cairn.sim.runtime.SeededRandom;
 import dev.cairn.sim.runtime.SimMachine;
+import java.util.function.Supplier;
 
 /// Generates one client's operations. [#run] is called on a dedicated fiber.
 public interface Workload {
@@ -22,6 +23,14 @@ public interface Workload {
       SeededRandom random,
       long thinkNanos,
       Control control) {
+    /// Attempts `transaction` again and again, with pauses, until the clients stop.
+    void repeat(Supplier<?> transaction) {
+      while (!control.isStopped()) {
+        var _ = SimTxnClient.attempt(transaction);
+        think();
+      }
+    }
+
     /// Pauses between two operations.
     void think() {
       var fiber = cluster.world().fiber();

@@ -1,6 +1,5 @@
 package dev.cairn.sim.workload;
 
-import java.util.Arrays;
 import java.util.Locale;
 
 /// The family of workloads that a run uses.
@@ -27,19 +26,5 @@ public enum WorkloadKind {
   /// The value of `--workload`, such as `txn`.
   public String label() {
     return name().toLowerCase(Locale.ROOT);
-  }
-
-  /// Parses a label; throws [IllegalArgumentException] if it is unknown.
-  public static WorkloadKind of(String label) {
-    for (var kind : values()) {
-      if (kind.label().equals(label)) {
-        return kind;
-      }
-    }
-    throw new IllegalArgumentException(
-        "unknown workload '"
-            + label
-            + "'; valid values: "
-            + String.join(", ", Arrays.stream(values()).map(WorkloadKind::label).toList()));
   }
 }

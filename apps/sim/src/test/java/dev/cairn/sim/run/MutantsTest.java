@@ -247,6 +247,5 @@ final class MutantsTest {
   @Test
   void everyMutantHasAUniqueLabel() {
     assertThat(Arrays.stream(Mutant.values()).map(Mutant::label)).doesNotHaveDuplicates();
-    assertThat(EnumSet.allOf(Mutant.class)).allMatch(one -> Mutant.of(one.label()) == one);
   }
 }

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
@@ -43,7 +44,9 @@ final class RegressionSeedsTest {
         return settings;
       }
       return settings.with(
-          Stream.of(faults.split(",", -1)).map(FaultPlan::parseKind).collect(Collectors.toSet()));
+          Stream.of(faults.split(",", -1))
+              .map(label -> FaultKind.valueOf(label.toUpperCase(Locale.ROOT).replace('-', '_')))
+              .collect(Collectors.toSet()));
     }
   }
 
