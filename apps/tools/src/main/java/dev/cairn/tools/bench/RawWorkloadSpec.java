@@ -1,5 +1,7 @@
 package dev.cairn.tools.bench;
 
+import static com.google.common.base.Preconditions.checkArgument;
+
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.SplittableRandom;
@@ -19,18 +21,15 @@ public record RawWorkloadSpec(int keys, int keySize, int valueSize, int getPerce
   private static final int VALUES_BYTES = 16 << 20;
 
   public RawWorkloadSpec {
-    require(keys >= 1, "--keys must be at least 1");
-    require(getPercent >= 0 && getPercent <= 100, "--gets must be between 0 and 100");
-    require(valueSize >= 0, "--value-size must not be negative");
-    require(
+    checkArgument(keys >= 1, "--keys must be at least 1");
+    checkArgument(getPercent >= 0 && getPercent <= 100, "--gets must be between 0 and 100");
+    checkArgument(valueSize >= 0, "--value-size must not be negative");
+    checkArgument(
         PREFIX.length() + Integer.toString(keys - 1).length() <= keySize,
-        "--key-size " + keySize + " is too short for " + keys + " keys with the prefix " + PREFIX);
-  }
-
-  private static void require(boolean condition, String message) {
-    if (!condition) {
-      throw new IllegalArgumentException(message);
-    }
+        "--key-size %s is too short for %s keys with the prefix %s",
+        keySize,
+        keys,
+        PREFIX);
   }
 
   /// The key with this number, from 0.

@@ -1,5 +1,6 @@
 package dev.cairn.tools.transfer;
 
+import static com.google.common.base.Preconditions.checkArgument;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.JsonFactory;
@@ -101,7 +102,7 @@ final class ExportFormat {
     }
     if (object.has("end")) {
       checkFields(object, List.of("end", "count"));
-      require(object.path("end").booleanValue(), "\"end\" must be true");
+      checkArgument(object.path("end").booleanValue(), "\"end\" must be true");
       return new ExportLine.End(integer(object, "count"));
     }
     checkFields(object, PAIR_FIELDS);
@@ -110,16 +111,17 @@ final class ExportFormat {
       return new ExportLine.Pair(data, ExportLine.Pair.NEVER);
     }
     long expiresAt = integer(object, EXPIRES_AT);
-    require(
+    checkArgument(
         expiresAt >= EXPIRES_AT_MIN && expiresAt <= EXPIRES_AT_MAX,
-        "\"expires_at\" must be a time in seconds since 1970, but is " + expiresAt);
+        "\"expires_at\" must be a time in seconds since 1970, but is %s",
+        expiresAt);
     return new ExportLine.Pair(data, expiresAt);
   }
 
   private static JsonNode parseObject(String line) {
     try (var parser = JSON.createParser(line)) {
       JsonNode object = JSON.readTree(parser);
-      require(
+      checkArgument(
           object != null && object.isObject() && parser.nextToken() == null,
           "expected exactly one JSON object on the line");
       return object;
@@ -136,9 +138,10 @@ final class ExportFormat {
   }
 
   private static ExportLine.Header parseHeader(JsonNode object) {
-    require(object.path("format").asText().equals(NAME), "\"format\" must be \"" + NAME + "\"");
+    checkArgument(
+        object.path("format").asText().equals(NAME), "\"format\" must be \"" + NAME + "\"");
     long version = integer(object, "version");
-    require(version == VERSION, "this release cannot read version " + version + " of the format");
+    checkArgument(version == VERSION, "this release cannot read version %s of the format", version);
     checkFields(object, List.of("format", "version", "mode", "timestamp"));
     for (var mode : DataMode.values()) {
       if (mode.text().equals(object.path("mode").asText())) {
@@ -159,17 +162,16 @@ final class ExportFormat {
 
   private static byte[] bytes(JsonNode object, String name) {
     boolean encoded = object.has(name + BASE64);
-    if (encoded == object.has(name)) {
-      throw new IllegalArgumentException(
-          "expected either \"%s\" or \"%s\"".formatted(name, name + BASE64));
-    }
+    checkArgument(
+        encoded != object.has(name), "expected either \"%s\" or \"%s\"", name, name + BASE64);
     var field = encoded ? name + BASE64 : name;
-    require(
+    checkArgument(
         object.path(field).isTextual(),
-        "\"" + field + "\" must be a string (jq's tostring converts other JSON)");
+        "\"%s\" must be a string (jq's tostring converts other JSON)",
+        field);
     var text = object.path(field).asText();
     if (!encoded) {
-      require(UTF_8.newEncoder().canEncode(text), "\"" + field + "\" has an unpaired surrogate");
+      checkArgument(UTF_8.newEncoder().canEncode(text), "\"%s\" has an unpaired surrogate", field);
       return text.getBytes(UTF_8);
     }
     try {
@@ -181,15 +183,10 @@ final class ExportFormat {
 
   private static long integer(JsonNode object, String field) {
     var node = object.path(field);
-    require(
+    checkArgument(
         node.canConvertToExactIntegral() && node.canConvertToLong(),
-        "\"" + field + "\" must be a whole number");
+        "\"%s\" must be a whole number",
+        field);
     return node.asLong();
-  }
-
-  private static void require(boolean condition, String message) {
-    if (!condition) {
-      throw new IllegalArgumentException(message);
-    }
   }
 }
