@@ -1,9 +1,9 @@
 package dev.cairn.operator;
 
+import static dev.cairn.base.error.InvalidInput.invalid;
+import static dev.cairn.base.error.InvalidInput.requireValid;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cluster.cert.AuthorityReplacement;
 import dev.cairn.cluster.cert.CertificateDirectory;
 import dev.cairn.cluster.control.Topology;
@@ -141,9 +141,9 @@ final class CertificateSecrets {
     var clients = new TreeSet<>(topology.roles().keySet());
     clients.add(Topology.ADMIN);
     for (var name : clients) {
-      if (!name.matches("[a-z0-9]([a-z0-9.-]{0,60}[a-z0-9])?")) {
-        throw invalid("spec.roles: '" + name + "' cannot be part of a Secret's name");
-      }
+      requireValid(
+          name.matches("[a-z0-9]([a-z0-9.-]{0,60}[a-z0-9])?"),
+          "spec.roles: '" + name + "' cannot be part of a Secret's name");
     }
     return clients;
   }
@@ -186,9 +186,5 @@ final class CertificateSecrets {
 
   private String secretName() {
     return manifests.name() + "-ca";
-  }
-
-  private static CairnException invalid(String problem) {
-    return new CairnException(ErrorCode.CONFIG_INVALID, problem);
   }
 }

@@ -1,5 +1,8 @@
 package dev.cairn.cli.backup;
 
+import static dev.cairn.base.error.InvalidInput.invalid;
+import static dev.cairn.base.error.InvalidInput.requireValid;
+
 import dev.cairn.backup.br.BrFiles;
 import dev.cairn.backup.br.BrStorages;
 import dev.cairn.backup.format.FullManifest;
@@ -7,8 +10,6 @@ import dev.cairn.backup.restore.BrMeta;
 import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.base.env.Env;
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.Console;
 import dev.cairn.engine.replicated.RawFormat;
 import java.nio.file.Path;
@@ -26,7 +27,8 @@ final class BrFlags {
       names = "--source-format",
       paramLabel = "FORMAT",
       description =
-          "v1, v1ttl or v2: the API version and TTL setting of the cluster that BR has backed up. Only needed if the command asks for it.")
+          "v1, v1ttl or v2: the API version and TTL setting of the cluster that BR has backed up."
+              + " Only needed if the command asks for it.")
   private @Nullable String format;
 
   @Option(
@@ -52,9 +54,10 @@ final class BrFlags {
     boolean isBr;
     try (var storage = BrStorages.open(config, env)) {
       if (storage.read(FullManifest.NAME) != null) {
-        require(
+        requireValid(
             !hasBrOptions,
-            "--crypter.* and --source-format are for BR's backups, but this one is Cairn's; its key goes in --key-file");
+            "--crypter.* and --source-format are for BR's backups, but this one is Cairn's; its key"
+                + " goes in --key-file");
         return false;
       }
       isBr =
@@ -68,9 +71,10 @@ final class BrFlags {
         throw e;
       }
     }
-    require(
+    requireValid(
         !isBr || config.keyFile().isEmpty(),
-        "--key-file is for Cairn's backups, but this one is BR's; its key goes in --crypter.key-file");
+        "--key-file is for Cairn's backups, but this one is BR's; its key goes in"
+            + " --crypter.key-file");
     return isBr;
   }
 
@@ -101,15 +105,5 @@ final class BrFlags {
         .filter(known -> known.name().equalsIgnoreCase(format))
         .findAny()
         .orElseThrow(() -> invalid("--source-format must be v1, v1ttl or v2"));
-  }
-
-  private static void require(boolean condition, String reason) {
-    if (!condition) {
-      throw invalid(reason);
-    }
-  }
-
-  private static CairnException invalid(String reason) {
-    return new CairnException(ErrorCode.CONFIG_INVALID, reason);
   }
 }

@@ -1,9 +1,10 @@
 package dev.cairn.cli.backup;
 
+import static dev.cairn.base.error.InvalidInput.invalid;
+import static dev.cairn.base.error.InvalidInput.requireValid;
+
 import com.google.protobuf.ByteString;
 import dev.cairn.backup.br.BrCipher;
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -55,9 +56,7 @@ final class CrypterFlags {
   }
 
   private BrCipher load() {
-    if (key != null && keyFile != null) {
-      throw invalid("give either --crypter.key or --crypter.key-file");
-    }
+    requireValid(key == null || keyFile == null, "give either --crypter.key or --crypter.key-file");
     var digits = keyFile == null ? key : read(keyFile);
     byte[] bytes = digits == null ? new byte[0] : parse(digits.strip());
     var fitting =
@@ -72,7 +71,8 @@ final class CrypterFlags {
       throw invalid(
           hasKey()
               ? "--crypter.method must be " + name + " for a key of this length"
-              : "a --crypter.method other than plaintext needs --crypter.key-file or --crypter.key");
+              : "a --crypter.method other than plaintext needs --crypter.key-file or"
+                    + " --crypter.key");
     }
     return BrCipher.of(
         CipherInfo.newBuilder()
@@ -82,9 +82,9 @@ final class CrypterFlags {
   }
 
   private static byte[] parse(String digits) {
-    if (!digits.matches("(\\p{XDigit}{16}){2,4}")) {
-      throw invalid("the key of BR's backup must be 32, 48 or 64 hexadecimal digits");
-    }
+    requireValid(
+        digits.matches("(\\p{XDigit}{16}){2,4}"),
+        "the key of BR's backup must be 32, 48 or 64 hexadecimal digits");
     return HexFormat.of().parseHex(digits);
   }
 
@@ -95,9 +95,5 @@ final class CrypterFlags {
     } catch (IOException _) {
       throw invalid("--crypter.key-file does not name a file that can be read");
     }
-  }
-
-  private static CairnException invalid(String reason) {
-    return new CairnException(ErrorCode.CONFIG_INVALID, reason);
   }
 }

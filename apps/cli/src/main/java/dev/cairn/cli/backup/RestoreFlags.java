@@ -1,5 +1,7 @@
 package dev.cairn.cli.backup;
 
+import static dev.cairn.base.error.InvalidInput.requireValid;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import dev.cairn.backup.cluster.PrefixFilter;
 import dev.cairn.backup.cluster.RestoreJob;
@@ -13,8 +15,6 @@ import dev.cairn.backup.storage.Storages;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.Printable;
 import dev.cairn.base.env.Env;
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.ctl.RestoredRevocations;
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.raw.KeyText;
@@ -111,17 +111,14 @@ final class RestoreFlags {
 
   /// Empty for a flag that is not given.
   private static Key parse(@Nullable String text, String flag) {
-    if ("".equals(text)) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, flag + " must not be empty");
-    }
+    requireValid(!"".equals(text), flag + " must not be empty");
     return text == null ? Key.EMPTY : Key.of(new KeyText(false).bytes(text, flag));
   }
 
   private RestoreJob.Options options() {
-    if (concurrency < 1 || concurrency > CONCURRENCY_MAX) {
-      throw new CairnException(
-          ErrorCode.CONFIG_INVALID, "--concurrency must be between 1 and " + CONCURRENCY_MAX);
-    }
+    requireValid(
+        concurrency >= 1 && concurrency <= CONCURRENCY_MAX,
+        "--concurrency must be between 1 and " + CONCURRENCY_MAX);
     var timeout = cluster.timeout();
     var retryTimeout = timeout.compareTo(RETRY_TIMEOUT_MIN) > 0 ? timeout : RETRY_TIMEOUT_MIN;
     return new RestoreJob.Options(

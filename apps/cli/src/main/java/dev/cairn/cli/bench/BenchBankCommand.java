@@ -1,7 +1,7 @@
 package dev.cairn.cli.bench;
 
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
+import static dev.cairn.base.error.InvalidInput.requireValid;
+
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
@@ -66,10 +66,8 @@ public final class BenchBankCommand extends CliCommand {
 
   @Override
   public Integer call() throws InterruptedException {
-    if (callers < 1 || accounts < 2) {
-      throw new CairnException(
-          ErrorCode.CONFIG_INVALID, "--callers must be at least 1 and --accounts at least 2");
-    }
+    requireValid(
+        callers >= 1 && accounts >= 2, "--callers must be at least 1 and --accounts at least 2");
     var time = BenchOptions.duration(duration);
     try (var client = flags.clientBuilderForLoad().connect()) {
       var kind = new BankBenchmark.Transfers(lock, serializable, extraRead);

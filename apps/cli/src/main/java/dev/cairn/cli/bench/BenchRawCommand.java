@@ -1,7 +1,7 @@
 package dev.cairn.cli.bench;
 
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
+import static dev.cairn.base.error.InvalidInput.requireValid;
+
 import dev.cairn.cli.raw.ClusterFlags;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
@@ -242,13 +242,10 @@ public final class BenchRawCommand extends CliCommand {
   }
 
   private int fill(RawWorkloadSpec workload, int batchPairs) {
-    if (batchPairs < 1 || callers < 1 || target != TargetSystem.CAIRN) {
-      throw new CairnException(
-          ErrorCode.CONFIG_INVALID, "--fill needs at least 1 pair, 1 caller and --target cairn");
-    }
-    if (rate != null) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, "--fill cannot be combined with --rate");
-    }
+    requireValid(
+        batchPairs >= 1 && callers >= 1 && target == TargetSystem.CAIRN,
+        "--fill needs at least 1 pair, 1 caller and --target cairn");
+    requireValid(rate == null, "--fill cannot be combined with --rate");
     var client = flags.clientBuilder().ioThreads(clientThreads);
     var result = BatchPutFill.run(client, workload, batchPairs, callers);
     say(json ? result.json().toString() : result.line());

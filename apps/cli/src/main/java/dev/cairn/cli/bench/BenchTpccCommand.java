@@ -1,5 +1,7 @@
 package dev.cairn.cli.bench;
 
+import static dev.cairn.base.error.InvalidInput.requireValid;
+
 import dev.cairn.base.config.DurationText;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
@@ -87,10 +89,7 @@ public final class BenchTpccCommand extends CliCommand {
 
   @Override
   public Integer call() throws InterruptedException {
-    if (warehouses < 1 || threads < 1) {
-      throw new CairnException(
-          ErrorCode.CONFIG_INVALID, "--warehouses and --threads must be at least 1");
-    }
+    requireValid(warehouses >= 1 && threads >= 1, "--warehouses and --threads must be at least 1");
     if (prepareOnly && noPrepare) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID, "--prepare-only and --no-prepare cannot be combined");

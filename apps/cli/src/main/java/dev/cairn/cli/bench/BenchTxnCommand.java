@@ -1,5 +1,7 @@
 package dev.cairn.cli.bench;
 
+import static dev.cairn.base.error.InvalidInput.requireValid;
+
 import dev.cairn.base.config.DurationText;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
@@ -82,10 +84,9 @@ public final class BenchTxnCommand extends CliCommand {
 
   @Override
   public Integer call() throws InterruptedException {
-    if (callers < 1 || keys < 1 || valueSize < 1) {
-      throw new CairnException(
-          ErrorCode.CONFIG_INVALID, "--callers, --keys and --value-size must be at least 1");
-    }
+    requireValid(
+        callers >= 1 && keys >= 1 && valueSize >= 1,
+        "--callers, --keys and --value-size must be at least 1");
     for (var kind : kinds) {
       if (!TxnBenchmark.KINDS.contains(kind)) {
         throw new CairnException(

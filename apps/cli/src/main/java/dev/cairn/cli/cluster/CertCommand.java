@@ -1,10 +1,9 @@
 package dev.cairn.cli.cluster;
 
+import static dev.cairn.base.error.InvalidInput.requireValid;
 import static java.util.stream.Collectors.joining;
 
 import com.google.common.collect.Comparators;
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.ctl.RevokeCommand;
 import dev.cairn.cli.ctl.RevokedCommand;
 import dev.cairn.cli.ctl.TokenWarning;
@@ -90,7 +89,8 @@ public final class CertCommand {
         names = "--days",
         paramLabel = "N",
         description =
-            "Days until it expires. Default: 365, and 3650 for the CA; a renewal keeps a later expiry.")
+            "Days until it expires. Default: 365, and 3650 for the CA; a renewal keeps a later"
+                + " expiry.")
     private @Nullable Integer days;
 
     Duration ofRenewal(String name, Instant expiry) {
@@ -105,9 +105,7 @@ public final class CertCommand {
             ? CertificateDirectory.CA_VALIDITY
             : CertificateDirectory.VALIDITY;
       }
-      if (days < 1 || days > 36_500) {
-        throw new CairnException(ErrorCode.CONFIG_INVALID, "--days must be from 1 to 36500");
-      }
+      requireValid(days >= 1 && days <= 36_500, "--days must be from 1 to 36500");
       return Duration.ofDays(days);
     }
   }
@@ -159,7 +157,8 @@ public final class CertCommand {
   @Command(
       name = "renew",
       description =
-          "Gives certificates a new key and a new expiry, and keeps the old certificates in DIR/replaced. The CA keeps its key.")
+          "Gives certificates a new key and a new expiry, and keeps the old certificates in"
+              + " DIR/replaced. The CA keeps its key.")
   static final class Renew extends Base {
     @Mixin private final Validity validity = new Validity();
 
@@ -185,7 +184,8 @@ public final class CertCommand {
   @Command(
       name = "replace-ca",
       description =
-          "Replaces the CA in three phases. After each one, copy the files to all servers and clients. For a topology file, use 'cairn cluster replace-ca'.")
+          "Replaces the CA in three phases. After each one, copy the files to all servers and"
+              + " clients. For a topology file, use 'cairn cluster replace-ca'.")
   static final class ReplaceAuthority extends Base {
     @Parameters(paramLabel = "PHASE", description = ReplaceCaCommand.PHASES)
     private Phase phase = Phase.TRUST;

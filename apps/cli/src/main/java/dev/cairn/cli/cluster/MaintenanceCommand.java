@@ -1,7 +1,7 @@
 package dev.cairn.cli.cluster;
 
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
+import static dev.cairn.base.error.InvalidInput.requireValid;
+
 import dev.cairn.cluster.control.Controller;
 import dev.cairn.cluster.plan.Goal;
 import dev.cairn.cluster.plan.MaintenanceEnd;
@@ -32,10 +32,7 @@ final class MaintenanceCommand {
     final List<Server> servers(Observation seen) {
       var servers =
           seen.wanted().stream().filter(server -> server.address().host().equals(host)).toList();
-      if (servers.isEmpty()) {
-        throw new CairnException(
-            ErrorCode.CONFIG_INVALID, "the topology has no host '" + host + "'");
-      }
+      requireValid(!servers.isEmpty(), "the topology has no host '" + host + "'");
       return servers;
     }
   }
@@ -44,7 +41,8 @@ final class MaintenanceCommand {
   @Command(
       name = "start",
       description =
-          "Moves the leaders off a host and stops its servers, if the cluster can spare them. They stay stopped after a reboot.")
+          "Moves the leaders off a host and stops its servers, if the cluster can spare them. They"
+              + " stay stopped after a reboot.")
   static final class Start extends HostCommand {
     @Override
     boolean reachesTopology() {

@@ -1,8 +1,8 @@
 package dev.cairn.cli.gateway;
 
+import static dev.cairn.base.error.InvalidInput.requireValid;
+
 import dev.cairn.base.bytes.Batches;
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.gateway.storage.DeviceStore;
@@ -26,10 +26,7 @@ final class DiscardCommand extends CliCommand {
 
   @Override
   public Integer call() {
-    if (all != selection.isAll()) {
-      throw new CairnException(
-          ErrorCode.CONFIG_INVALID, "give either --all, or --topic or --reason");
-    }
+    requireValid(all == selection.isAll(), "give either --all, or --topic or --reason");
     var cairn = Objects.requireNonNull(parent).config().cairn();
     try (var client = cairn.client().connect()) {
       var store = new DeviceStore(client.raw(), cairn.prefix());

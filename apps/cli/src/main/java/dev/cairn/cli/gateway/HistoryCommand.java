@@ -1,10 +1,11 @@
 package dev.cairn.cli.gateway;
 
+import static dev.cairn.base.error.InvalidInput.requireValid;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.common.base.Suppliers;
 import dev.cairn.base.config.DurationText;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
@@ -45,7 +46,8 @@ final class HistoryCommand extends CliCommand {
       paramLabel = "TIME",
       converter = TimeConverter.class,
       description =
-          "Start, inclusive: 2026-03-01T14:30:00Z, or an age such as 15m. Default: the first value.")
+          "Start, inclusive: 2026-03-01T14:30:00Z, or an age such as 15m. Default: the first"
+              + " value.")
   private Time from = _ -> Instant.EPOCH;
 
   @Option(
@@ -101,9 +103,7 @@ final class HistoryCommand extends CliCommand {
       var now = Suppliers.memoize(() -> client.clusterTime().time());
       var start = from.resolve(now);
       var end = to.resolve(now);
-      if (!start.isBefore(end)) {
-        throw new CairnException(ErrorCode.CONFIG_INVALID, "--from must be before --to");
-      }
+      requireValid(start.isBefore(end), "--from must be before --to");
       var store = new DeviceStore(client.raw(), cairn.prefix());
       boolean isService = !store.contains(device);
       var devices = isService ? new OtlpStore(store).devicesOf(device) : List.of(device);

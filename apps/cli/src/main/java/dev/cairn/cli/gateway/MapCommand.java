@@ -1,5 +1,6 @@
 package dev.cairn.cli.gateway;
 
+import static dev.cairn.base.error.InvalidInput.requireValid;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -36,7 +37,8 @@ import picocli.CommandLine.ParentCommand;
 @Command(
     name = "map",
     description =
-        "Shows what the mapping makes of one MQTT message. Needs no cluster or broker. Exits with 1 if the message would not be wholly stored.")
+        "Shows what the mapping makes of one MQTT message. Needs no cluster or broker. Exits with 1"
+            + " if the message would not be wholly stored.")
 final class MapCommand extends CliCommand {
   /// Enough for the largest `mqtt.max-payload` in hex.
   private static final int INPUT_BYTES_MAX = 4 << 20;
@@ -77,9 +79,9 @@ final class MapCommand extends CliCommand {
 
   @Override
   public Integer call() {
-    if (topic.isEmpty() || CharMatcher.anyOf("+#").matchesAnyOf(topic)) {
-      throw invalid("the topic of a message cannot be empty, or contain + or #");
-    }
+    requireValid(
+        !topic.isEmpty() && !CharMatcher.anyOf("+#").matchesAnyOf(topic),
+        "the topic of a message cannot be empty, or contain + or #");
     var gateway = Objects.requireNonNull(parent);
     var config =
         mappingFile == null
@@ -128,17 +130,15 @@ final class MapCommand extends CliCommand {
   }
 
   private byte[] payload() {
-    if (text != null && file != null) {
-      throw invalid("give either PAYLOAD or --file");
-    }
+    requireValid(text == null || file == null, "give either PAYLOAD or --file");
     var bytes = text == null ? read() : text.getBytes(UTF_8);
     if (!isHex) {
       return bytes;
     }
     var digits = CharMatcher.whitespace().removeFrom(new String(bytes, UTF_8));
-    if (digits.length() % 2 != 0 || !digits.chars().allMatch(HexFormat::isHexDigit)) {
-      throw invalid("--hex expects pairs of hexadecimal digits, such as 08fd");
-    }
+    requireValid(
+        digits.length() % 2 == 0 && digits.chars().allMatch(HexFormat::isHexDigit),
+        "--hex expects pairs of hexadecimal digits, such as 08fd");
     return HexFormat.of().parseHex(digits);
   }
 
@@ -159,13 +159,7 @@ final class MapCommand extends CliCommand {
 
   private static byte[] readAll(InputStream in) throws IOException {
     var bytes = in.readNBytes(INPUT_BYTES_MAX + 1);
-    if (bytes.length > INPUT_BYTES_MAX) {
-      throw invalid("the payload exceeds any mqtt.max-payload");
-    }
+    requireValid(bytes.length <= INPUT_BYTES_MAX, "the payload exceeds any mqtt.max-payload");
     return bytes;
-  }
-
-  private static CairnException invalid(String problem) {
-    return new CairnException(ErrorCode.CONFIG_INVALID, problem);
   }
 }

@@ -1,5 +1,7 @@
 package dev.cairn.cli.http;
 
+import static dev.cairn.base.error.InvalidInput.requireValid;
+
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.raw.ClusterFlags;
@@ -52,10 +54,8 @@ public final class TokenCommand extends CommandGroup {
 
     @Override
     public Integer call() {
-      if (!name.matches("\\P{Cc}{1,64}")) {
-        throw new CairnException(
-            ErrorCode.CONFIG_INVALID, "a name has 1 to 64 characters, and no control character");
-      }
+      requireValid(
+          name.matches("\\P{Cc}{1,64}"), "a name has 1 to 64 characters, and no control character");
       if (ttl != null && ttl.toSeconds() < 1) {
         throw new CairnException(
             ErrorCode.CONFIG_INVALID,

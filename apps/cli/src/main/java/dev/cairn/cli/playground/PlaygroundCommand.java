@@ -1,5 +1,7 @@
 package dev.cairn.cli.playground;
 
+import static dev.cairn.base.error.InvalidInput.requireValid;
+
 import dev.cairn.backup.cluster.ClusterLogFlush;
 import dev.cairn.base.config.ConfigDialect;
 import dev.cairn.base.env.SystemEnv;
@@ -136,9 +138,7 @@ public final class PlaygroundCommand extends CliCommand {
 
   @Override
   public Integer call() {
-    if (stores < 1) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, "--stores must be at least 1");
-    }
+    requireValid(stores >= 1, "--stores must be at least 1");
     if (endWithParent) {
       ServerLifecycle.exitWithParent();
     }

@@ -1,5 +1,7 @@
 package dev.cairn.cli.playground;
 
+import static dev.cairn.base.error.InvalidInput.requireValid;
+
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import java.io.IOException;
@@ -26,10 +28,8 @@ final class PortCheck {
   }
 
   static void checkFree(String host, int port, String owner, String flag, int given) {
-    if (port < 1 || port > 65_535) {
-      throw new CairnException(
-          ErrorCode.CONFIG_INVALID, flag + " " + given + " leaves no valid port for " + owner);
-    }
+    requireValid(
+        port >= 1 && port <= 65_535, flag + " " + given + " leaves no valid port for " + owner);
     try (var socket = new ServerSocket()) {
       socket.setReuseAddress(true);
       socket.bind(new InetSocketAddress(host, port));

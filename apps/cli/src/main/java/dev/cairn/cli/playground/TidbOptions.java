@@ -1,7 +1,7 @@
 package dev.cairn.cli.playground;
 
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
+import static dev.cairn.base.error.InvalidInput.requireValid;
+
 import dev.cairn.tools.tidb.TidbProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,15 +40,15 @@ final class TidbOptions {
   /// Checks the options before any server starts.
   void check() {
     if (binary == null) {
-      if (port != null || statusPort != null || configFile != null) {
-        throw invalid("--db.port, --db.status-port and --db.config need --db.binpath");
-      }
+      requireValid(
+          port == null && statusPort == null && configFile == null,
+          "--db.port, --db.status-port and --db.config need --db.binpath");
       return;
     }
     TidbProcess.checkBinary("--db.binpath", binary);
-    if (configFile != null && !Files.isRegularFile(configFile)) {
-      throw invalid("--db.config " + configFile + " is not a file");
-    }
+    requireValid(
+        configFile == null || Files.isRegularFile(configFile),
+        "--db.config " + configFile + " is not a file");
     PortCheck.checkFree(TidbProcess.HOST, port(), "TiDB", "--db.port", port());
     PortCheck.checkFree(
         TidbProcess.HOST,
@@ -78,9 +78,5 @@ final class TidbOptions {
 
   private int statusPort() {
     return Objects.requireNonNullElse(statusPort, STATUS_PORT_DEFAULT);
-  }
-
-  private static CairnException invalid(String message) {
-    return new CairnException(ErrorCode.CONFIG_INVALID, message);
   }
 }

@@ -1,7 +1,7 @@
 package dev.cairn.cli.raw;
 
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
+import static dev.cairn.base.error.InvalidInput.requireValid;
+
 import dev.cairn.cli.terminal.Console;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -50,11 +50,9 @@ public final class PutArguments {
     }
     try {
       var bytes = console.in().readNBytes((STDIN_MIB_MAX << 20) + 1);
-      if (bytes.length > STDIN_MIB_MAX << 20) {
-        throw new CairnException(
-            ErrorCode.CONFIG_INVALID,
-            "the value on standard input is larger than " + STDIN_MIB_MAX + " MiB");
-      }
+      requireValid(
+          bytes.length <= STDIN_MIB_MAX << 20,
+          "the value on standard input is larger than " + STDIN_MIB_MAX + " MiB");
       return bytes;
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read standard input", e);

@@ -1,10 +1,10 @@
 package dev.cairn.cli.raw;
 
+import static dev.cairn.base.error.InvalidInput.requireValid;
+
 import dev.cairn.backup.cluster.ExpiryClock;
 import dev.cairn.base.config.DurationText;
 import dev.cairn.base.env.SystemEnv;
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.CommandGroup;
 import dev.cairn.cli.terminal.Exit;
@@ -97,7 +97,8 @@ public final class RawCommand extends CommandGroup {
         paramLabel = "TIME",
         converter = SecondsConverter.class,
         description =
-            "Expire the key after this many seconds, or a time such as 30m. Needs storage.enable-ttl. Default: 0, never.")
+            "Expire the key after this many seconds, or a time such as 30m. Needs"
+                + " storage.enable-ttl. Default: 0, never.")
     private Duration ttl = Duration.ZERO;
 
     @Override
@@ -163,11 +164,8 @@ public final class RawCommand extends CommandGroup {
 
     @Override
     public Integer call() {
-      if (!range.isBounded()) {
-        throw new CairnException(
-            ErrorCode.CONFIG_INVALID,
-            "specify either --prefix or both --from and --to, and no empty key");
-      }
+      requireValid(
+          range.isBounded(), "specify either --prefix or both --from and --to, and no empty key");
       var keys = range.range(flags.text());
       try (var client = flags.connect()) {
         client.raw().deleteRange(keys);

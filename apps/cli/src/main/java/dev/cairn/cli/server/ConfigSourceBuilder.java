@@ -1,5 +1,6 @@
 package dev.cairn.cli.server;
 
+import static dev.cairn.base.error.InvalidInput.requireValid;
 import static org.apache.commons.io.ByteOrderMark.UTF_16BE;
 import static org.apache.commons.io.ByteOrderMark.UTF_16LE;
 import static org.apache.commons.io.ByteOrderMark.UTF_8;
@@ -79,10 +80,7 @@ public final class ConfigSourceBuilder {
   public ConfigSourceBuilder with(String flag, List<String> settings) {
     for (var setting : settings) {
       var equals = setting.indexOf('=');
-      if (equals <= 0) {
-        throw new CairnException(
-            ErrorCode.CONFIG_INVALID, flag + " expects key=value, not \"" + setting + "\"");
-      }
+      requireValid(equals > 0, flag + " expects key=value, not \"" + setting + "\"");
       flags.add(
           new ConfigSource.Flag(
               flag + " " + setting, setting.substring(0, equals), setting.substring(equals + 1)));

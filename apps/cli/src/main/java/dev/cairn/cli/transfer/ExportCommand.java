@@ -114,9 +114,7 @@ public final class ExportCommand extends CliCommand {
     if (mode == DataMode.RAW && at.isGiven()) {
       throw usageError("--at requires --txn");
     }
-    if (mode == DataMode.TXN && withTtl != null) {
-      throw usageError("--with-ttl requires --raw");
-    }
+    require(mode != DataMode.TXN || withTtl == null, "--with-ttl requires --raw");
     return mode;
   }
 

@@ -1,5 +1,7 @@
 package dev.cairn.cli.transfer;
 
+import static dev.cairn.base.error.InvalidInput.requireValid;
+
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import java.io.FileOutputStream;
@@ -34,10 +36,9 @@ public final class ExportFile {
     }
     var target = exists ? file.toRealPath() : file.toAbsolutePath();
     var directory = target.resolveSibling(".");
-    if (!Files.isDirectory(directory) || !Files.isWritable(directory)) {
-      throw new CairnException(
-          ErrorCode.CONFIG_INVALID, "the directory of " + file + " is missing or not writable");
-    }
+    requireValid(
+        Files.isDirectory(directory) && Files.isWritable(directory),
+        "the directory of " + file + " is missing or not writable");
     var partial = Files.createTempFile(directory, target.getFileName() + ".", ".partial");
     partial.toFile().deleteOnExit();
     try (var out = new FileOutputStream(partial.toFile())) {

@@ -1,10 +1,10 @@
 package dev.cairn.cluster.cert;
 
+import static dev.cairn.base.error.InvalidInput.requireValid;
 import static dev.cairn.cluster.cert.CertificateDirectory.CA;
 import static dev.cairn.cluster.cert.CertificateDirectory.keyHash;
 
 import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.security.GeneralSecurityException;
@@ -75,7 +75,7 @@ public record AuthorityReplacement(CertificateDirectory directory) {
             .map(String::strip)
             .filter(line -> !line.isEmpty())
             .toList();
-    require(
+    requireValid(
         hashes.contains(current) && hashes.stream().allMatch(hash -> hash.matches("[0-9a-f]{64}")),
         file + " is damaged, or belongs to another ca.pem; restore both from one backup");
     return hashes;
@@ -87,17 +87,17 @@ public record AuthorityReplacement(CertificateDirectory directory) {
     var history = history();
     boolean hasNewAuthority =
         history.size() > 1 && directory.authorityHashes().contains(history.getLast());
-    require(
+    requireValid(
         wanted == current.next() || (wanted == current && hasNewAuthority),
         "the next phase of replacing the CA in %s is '%s', not '%s'"
             .formatted(directory.path(), current.next(), wanted));
-    require(
+    requireValid(
         wanted == current || directory.authorities().size() == (wanted == Phase.TRUST ? 1 : 2),
         directory.path().resolve("ca.pem")
             + " also has a CA that was added by hand; remove it before you replace the CA");
     if (wanted == Phase.FINISH) {
       var left = notReissued();
-      require(
+      requireValid(
           left.isEmpty(),
           "these certificates are still from the old CA, so repeat the phase 'reissue': "
               + String.join(", ", left));
@@ -173,12 +173,6 @@ public record AuthorityReplacement(CertificateDirectory directory) {
   /// In the phase REISSUE.
   private X509Certificate oldAuthority() {
     return directory.authorities().get(1);
-  }
-
-  private static void require(boolean condition, String problem) {
-    if (!condition) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, problem);
-    }
   }
 
   /// Whether a server's `ca.pem` with these CAs is from a later phase than this directory, or from

@@ -1,5 +1,6 @@
 package dev.cairn.cluster.cert;
 
+import static dev.cairn.base.error.InvalidInput.requireValid;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
@@ -261,11 +262,9 @@ public record CertificateDirectory(Path path) {
   }
 
   private void checkNew(String name) {
-    if (!name.matches("\\w[\\w.@-]{0,99}")) {
-      throw new CairnException(
-          ErrorCode.CONFIG_INVALID,
-          "the name '" + name + "' must have 1 to 100 letters, digits and . _ @ -");
-    }
+    requireValid(
+        name.matches("\\w[\\w.@-]{0,99}"),
+        "the name '" + name + "' must have 1 to 100 letters, digits and . _ @ -");
     finishPair(CA);
     if (name.equals(CA) && !has(CA) && Files.exists(path.resolve("ca.key"))) {
       throw new CairnException(

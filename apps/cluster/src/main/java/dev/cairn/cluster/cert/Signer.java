@@ -1,7 +1,7 @@
 package dev.cairn.cluster.cert;
 
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
+import static dev.cairn.base.error.InvalidInput.requireValid;
+
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
@@ -115,10 +115,9 @@ record Signer(X500Name issuer, PrivateKey key, PublicKey publicKey) {
     if (IPAddress.isValid(host)) {
       return new GeneralName(GeneralName.iPAddress, host);
     }
-    if (!host.matches("(\\*\\.)?[A-Za-z0-9][A-Za-z0-9.-]{0,252}")) {
-      throw new CairnException(
-          ErrorCode.CONFIG_INVALID, "'" + host + "' is not a host name or an IP address");
-    }
+    requireValid(
+        host.matches("(\\*\\.)?[A-Za-z0-9][A-Za-z0-9.-]{0,252}"),
+        "'" + host + "' is not a host name or an IP address");
     return new GeneralName(GeneralName.dNSName, host);
   }
 

@@ -1,7 +1,8 @@
 package dev.cairn.cluster.control;
 
+import static dev.cairn.base.error.InvalidInput.requireValid;
+
 import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -37,12 +38,12 @@ public record Encryption(
   public static final Encryption NONE = new Encryption(PLAINTEXT, "", null, null);
 
   public Encryption {
-    require(
+    requireValid(
         METHODS.contains(method),
         "the encryption method must be one of " + String.join(", ", METHODS));
-    require(method.equals(PLAINTEXT) || masterKey != null, "encryption needs a master key");
+    requireValid(method.equals(PLAINTEXT) || masterKey != null, "encryption needs a master key");
     if (method.equals(PLAINTEXT) && masterKey != null) {
-      require(
+      requireValid(
           previousKey == null, "to turn encryption off, name only the master key that is in use");
       previousKey = masterKey;
       masterKey = null;
@@ -99,11 +100,5 @@ public record Encryption(
 
   private Stream<MasterKey> keys() {
     return Stream.of(masterKey, previousKey).filter(Objects::nonNull);
-  }
-
-  private static void require(boolean condition, String problem) {
-    if (!condition) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, problem);
-    }
   }
 }

@@ -1,8 +1,8 @@
 package dev.cairn.cluster.control;
 
+import static dev.cairn.base.error.InvalidInput.requireValid;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cluster.plan.Step;
 import dev.cairn.net.pdapi.ReplicationResponse;
 import dev.cairn.tools.io.PdHttpClient;
@@ -35,10 +35,7 @@ record LeaderZoneSetting(String zone, PdHttpClient pd) {
 
   private void set() {
 
-    if (!zone.isEmpty() && !hasStore()) {
-      throw new CairnException(
-          ErrorCode.CONFIG_INVALID, "no store is in the leader zone '" + zone + "'");
-    }
+    requireValid(zone.isEmpty() || hasStore(), "no store is in the leader zone '" + zone + "'");
     pd.send(
         "POST", ReplicationResponse.ROUTE, JsonNodeFactory.instance.objectNode().put(KEY, zone));
   }

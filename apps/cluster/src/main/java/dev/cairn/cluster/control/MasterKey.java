@@ -1,8 +1,9 @@
 package dev.cairn.cluster.control;
 
+import static dev.cairn.base.error.InvalidInput.requireValid;
+
 import dev.cairn.base.encryption.MasterKeyFile;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
 import java.util.HexFormat;
 import java.util.Map;
 
@@ -57,10 +58,7 @@ public sealed interface MasterKey {
   /// A key in AWS KMS. The region and the endpoint may be empty.
   record Kms(String keyId, String region, String endpoint) implements MasterKey {
     public Kms {
-      if (!keyId.matches("[\\w:/-]+")) {
-        throw new CairnException(
-            ErrorCode.CONFIG_INVALID, "a KMS key needs its id, its alias or its ARN");
-      }
+      requireValid(keyId.matches("[\\w:/-]+"), "a KMS key needs its id, its alias or its ARN");
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.cairn.cluster.control;
 
+import static dev.cairn.base.error.InvalidInput.requireValid;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.io.Resources;
@@ -48,13 +49,11 @@ public record PrometheusFiles(Topology topology, Path directory, String source) 
     var files = new LinkedHashMap<String, String>();
     var certificates = topology.certificates();
     if (certificates != null) {
-      if (!topology.roles().contains(CLIENT)) {
-        throw new CairnException(
-            ErrorCode.CONFIG_INVALID,
-            "Prometheus needs a role: add 'prometheus = {}' to [roles] in "
-                + source
-                + ", and run 'cairn cluster apply'");
-      }
+      requireValid(
+          topology.roles().contains(CLIENT),
+          "Prometheus needs a role: add 'prometheus = {}' to [roles] in "
+              + source
+              + ", and run 'cairn cluster apply'");
       certificates.ensure(CLIENT, CLIENT, List.of());
       for (var name : List.of("ca.pem", CLIENT + ".pem", CLIENT + ".key")) {
         files.put(name, certificates.read(name));

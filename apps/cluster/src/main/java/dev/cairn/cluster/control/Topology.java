@@ -1,10 +1,9 @@
 package dev.cairn.cluster.control;
 
+import static dev.cairn.base.error.InvalidInput.requireValid;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.hash.Hashing;
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cluster.cert.CertificateDirectory;
 import dev.cairn.cluster.plan.Server;
 import dev.cairn.net.access.AccessControl;
@@ -97,12 +96,12 @@ public record Topology(
                   + "' cannot be set; use the cluster's 'encryption' instead"));
     });
     long members = count(settings.keySet(), Server.Kind.PD);
-    require(members == 1 || members >= 3, "a cluster needs one PD member, or at least three");
-    require(
+    requireValid(members == 1 || members >= 3, "a cluster needs one PD member, or at least three");
+    requireValid(
         count(settings.keySet(), Server.Kind.STORE) >= 3,
         "a cluster needs at least three stores, besides edge nodes");
-    require(certificates != null || roles.isEmpty(), "roles need TLS");
-    require(
+    requireValid(certificates != null || roles.isEmpty(), "roles need TLS");
+    requireValid(
         !roles.contains(MEMBER) && !roles.contains(ADMIN),
         "the roles of 'cairn' and 'admin' cannot be changed");
   }
@@ -270,12 +269,6 @@ public record Topology(
   private static void require(Server server, String setting, boolean condition, String problem) {
     if (!condition) {
       throw new InvalidServerException(server, setting, problem);
-    }
-  }
-
-  private static void require(boolean condition, String problem) {
-    if (!condition) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, problem);
     }
   }
 }

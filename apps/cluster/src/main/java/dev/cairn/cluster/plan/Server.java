@@ -1,7 +1,7 @@
 package dev.cairn.cluster.plan;
 
-import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
+import static dev.cairn.base.error.InvalidInput.requireValid;
+
 import dev.cairn.rpc.channel.HostPort;
 
 /// What cannot change about a server once it is installed.
@@ -59,10 +59,7 @@ public record Server(
 
   public static Server decode(String line) {
     var parts = line.split(" ", 6);
-    if (parts.length < 6) {
-      throw new CairnException(
-          ErrorCode.CONFIG_INVALID, "damaged record of an installed server: " + line);
-    }
+    requireValid(parts.length >= 6, "damaged record of an installed server: " + line);
     return new Server(
         Kind.valueOf(parts[0]),
         parts[1],

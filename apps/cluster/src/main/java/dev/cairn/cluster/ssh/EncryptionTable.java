@@ -1,5 +1,7 @@
 package dev.cairn.cluster.ssh;
 
+import static dev.cairn.base.error.InvalidInput.requireValid;
+
 import dev.cairn.base.config.ConfigBinder;
 import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.encryption.MasterKeyFile;
@@ -52,10 +54,9 @@ record EncryptionTable(SourceLines lines, Path base) {
 
   private MasterKey readFile(String name) {
     // The other errors repeat the name, which must therefore not be a key.
-    if (name.strip().matches("\\p{XDigit}{32,}") || !name.matches("\\P{Cc}+")) {
-      throw new CairnException(
-          ErrorCode.CONFIG_INVALID, "expected the path of a key file, not the key itself");
-    }
+    requireValid(
+        !name.strip().matches("\\p{XDigit}{32,}") && name.matches("\\P{Cc}+"),
+        "expected the path of a key file, not the key itself");
     var file = TopologyFile.resolve(base, name);
     try (var in = Files.newInputStream(file)) {
       return new MasterKey.File(in.readNBytes(MasterKeyFile.BYTES_MAX + 1), file.toString());

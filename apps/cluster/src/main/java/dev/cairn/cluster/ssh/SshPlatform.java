@@ -1,5 +1,6 @@
 package dev.cairn.cluster.ssh;
 
+import static dev.cairn.base.error.InvalidInput.requireValid;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 
@@ -138,9 +139,7 @@ public final class SshPlatform implements Platform, AutoCloseable {
             .filter(answer -> !answer.refusal.isEmpty() && file.hosts().contains(answer.host))
             .map(Answer::refusal)
             .collect(joining("; "));
-    if (!refusals.isEmpty()) {
-      throw new CairnException(ErrorCode.CONFIG_INVALID, refusals);
-    }
+    requireValid(refusals.isEmpty(), refusals);
     // A host that has two names reports its servers twice.
     return answers.stream().flatMap(answer -> instances(answer, cluster)).distinct().toList();
   }

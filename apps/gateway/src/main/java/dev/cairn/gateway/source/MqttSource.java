@@ -1,11 +1,12 @@
 package dev.cairn.gateway.source;
 
+import static dev.cairn.base.error.InvalidInput.requireValid;
+
 import com.google.common.base.Throwables;
 import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.base.error.ErrorCode;
 import dev.cairn.gateway.config.GatewayConfig;
 import dev.cairn.gateway.mapping.DeviceMessage;
 import dev.cairn.gateway.mapping.Mapping;
@@ -68,10 +69,8 @@ public final class MqttSource implements Connection {
     var _ = HostPort.parse(config.addr(), "mqtt.addr");
     var _ = SecretFile.read(config.passwordPath());
     Tls.once(config.tls().toConfig()).close();
-    if (mapping.topicFilters().isEmpty()) {
-      throw new CairnException(
-          ErrorCode.CONFIG_INVALID, "mqtt.addr needs a mapping with a table [mqtt.NAME]");
-    }
+    requireValid(
+        !mapping.topicFilters().isEmpty(), "mqtt.addr needs a mapping with a table [mqtt.NAME]");
     this.config = config;
     this.mapping = mapping;
     this.intake = intake;

@@ -1,5 +1,6 @@
 package dev.cairn.gateway.source;
 
+import static dev.cairn.base.error.InvalidInput.requireValid;
 import static org.eclipse.milo.opcua.stack.core.types.builtin.unsigned.Unsigned.uint;
 
 import com.google.common.util.concurrent.Uninterruptibles;
@@ -65,10 +66,7 @@ public final class OpcuaSource implements Connection {
   /// Throws [CairnException] for an unusable setting.
   public OpcuaSource(GatewayConfig.Opcua config, List<Mapping.Node> nodes, Intake intake) {
     var _ = OpcuaClients.settings(config);
-    if (nodes.isEmpty()) {
-      throw new CairnException(
-          ErrorCode.CONFIG_INVALID, "opcua.url needs a mapping with a table [opcua.DEVICE]");
-    }
+    requireValid(!nodes.isEmpty(), "opcua.url needs a mapping with a table [opcua.DEVICE]");
     for (var node : nodes) {
       try {
         var _ = ExpandedNodeId.parse(node.id());
@@ -300,13 +298,15 @@ public final class OpcuaSource implements Connection {
             .addKeyValue("publishing_ms", interval)
             .addKeyValue("lifetime_ms", lifetime)
             .log(
-                "the OPC UA server grants slower publishing or a shorter lifetime than requested; raise its limits to avoid missing changes");
+                "the OPC UA server grants slower publishing or a shorter lifetime than requested;"
+                    + " raise its limits to avoid missing changes");
       }
     } catch (ExecutionException e) {
       log.atWarn()
           .addKeyValue("status", OpcuaSession.refusal(e))
           .log(
-              "the OPC UA server refuses to change the publishing interval; short queues may overflow");
+              "the OPC UA server refuses to change the publishing interval; short queues may"
+                  + " overflow");
     }
   }
 
@@ -321,7 +321,8 @@ public final class OpcuaSource implements Connection {
     if (isFollowing && !Uninterruptibles.awaitUninterruptibly(stopped, STOP_TIMEOUT)) {
       log.atWarn()
           .log(
-              "stopping before the OPC UA server's queues are read; the next start continues the subscription or counts a loss");
+              "stopping before the OPC UA server's queues are read; the next start continues the"
+                  + " subscription or counts a loss");
     }
   }
 

@@ -1,5 +1,7 @@
 package dev.cairn.gateway.source;
 
+import static dev.cairn.base.error.InvalidInput.requireValid;
+
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import java.io.IOException;
@@ -18,10 +20,7 @@ public final class SecretFile {
     }
     try (var file = Files.newBufferedReader(Path.of(path))) {
       var secret = Objects.requireNonNullElse(file.readLine(), "").replace("\uFEFF", "");
-      if (secret.isEmpty()) {
-        throw new CairnException(
-            ErrorCode.CONFIG_INVALID, "the first line of " + path + " is empty");
-      }
+      requireValid(!secret.isEmpty(), "the first line of " + path + " is empty");
       return secret;
     } catch (IOException e) {
       throw new CairnException(ErrorCode.CONFIG_INVALID, "cannot read " + path + ": " + e, e);
