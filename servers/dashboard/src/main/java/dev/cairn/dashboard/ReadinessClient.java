@@ -2,11 +2,11 @@ package dev.cairn.dashboard;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Throwables;
 import com.linecorp.armeria.client.ResponseTimeoutException;
 import com.linecorp.armeria.client.ResponseTimeoutMode;
 import com.linecorp.armeria.common.AggregatedHttpResponse;
 import com.linecorp.armeria.common.ContentTooLargeException;
-import com.linecorp.armeria.common.util.Exceptions;
 import dev.cairn.base.env.Clock;
 import dev.cairn.net.json.Json;
 import dev.cairn.pd.api.tls.PdTls;
@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 
 /// Asks a node for `/ready?verbose`, with PD's certificate. Thread-safe.
-final class ReadinessClient implements ReadinessCache.Source {
+record ReadinessClient(PdTls tls, Clock clock) implements ReadinessCache.Source {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final int RESPONSE_BYTES_MAX = 256 << 10;
   private static final int CHECKS_MAX = 64;
@@ -32,14 +32,6 @@ final class ReadinessClient implements ReadinessCache.Source {
   private static final String AWAITS_REGIONS_CHECK = "regions";
 
   private static final String LEADERS_CHECK = "raft-leaders";
-
-  private final PdTls tls;
-  private final Clock clock;
-
-  ReadinessClient(PdTls tls, Clock clock) {
-    this.tls = tls;
-    this.clock = clock;
-  }
 
   @Override
   public CompletableFuture<NodeReadiness> fetch(String address) {
@@ -114,10 +106,7 @@ final class ReadinessClient implements ReadinessCache.Source {
   }
 
   private static String describe(Throwable thrown) {
-    var cause = Exceptions.peel(thrown);
-    while (cause.getCause() != null) {
-      cause = cause.getCause();
-    }
+    var cause = Throwables.getRootCause(thrown);
     return switch (cause) {
       case ResponseTimeoutException _ -> "no response within " + TIMEOUT.toSeconds() + " s";
       case ContentTooLargeException _ -> "the response exceeds " + RESPONSE_BYTES_MAX + " bytes";

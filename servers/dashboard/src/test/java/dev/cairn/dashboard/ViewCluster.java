@@ -20,6 +20,7 @@ import dev.cairn.pd.cluster.PutStoreResult;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreLoad;
 import dev.cairn.pd.cluster.StoreMeta;
+import dev.cairn.pd.cluster.StoreSettings;
 import dev.cairn.pd.cluster.StoreStats;
 import dev.cairn.pd.config.HealthConfig;
 import dev.cairn.pd.config.ReplicationConfig;
@@ -94,7 +95,8 @@ final class ViewCluster {
     becomeLeader();
     driver.bootstrap(
         store(1, "store1:20160", "store1:20180"),
-        new Region(10, KeyRange.ALL, new Epoch(1, 1), voters(10, 1)));
+        new Region(10, KeyRange.ALL, new Epoch(1, 1), voters(10, 1)),
+        StoreSettings.UNKNOWN);
     LongStream.rangeClosed(2, 4).forEach(this::join);
     pass(Duration.ZERO);
     report(10, "", "", 1, 2, 3);
@@ -160,7 +162,9 @@ final class ViewCluster {
   }
 
   void join(long id) {
-    assertThat(driver.putStore(store(id, "store" + id + ":20160", "store" + id + ":20180")))
+    assertThat(
+            driver.putStore(
+                store(id, "store" + id + ":20160", "store" + id + ":20180"), StoreSettings.UNKNOWN))
         .isInstanceOf(PutStoreResult.Accepted.class);
   }
 
@@ -197,7 +201,7 @@ final class ViewCluster {
     clock.advance(time);
     for (var store : driver.stores()) {
       if (!silentStores.contains(store.id())) {
-        driver.storeHeartbeat(store.id(), stats.getOrDefault(store.id(), disk(800, 1)));
+        driver.storeHeartbeat(store.id(), stats.getOrDefault(store.id(), disk(800, 1)), null);
       }
     }
     gc.tick();

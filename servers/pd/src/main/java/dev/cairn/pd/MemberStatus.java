@@ -74,7 +74,7 @@ record MemberStatus(
     slowRoutes.add(StatusRoutes.metrics(metrics));
     var diagnostics = new DiagnosticsService(loops, member.config().dataDir());
     var dependencies = new LocalStatusRoutes.Dependencies(slowQueryPool, loops, tls, diagnostics);
-    return new LocalStatusRoutes(cheapRoutes, slowRoutes, dependencies)
+    return new LocalStatusRoutes(cheapRoutes, slowRoutes, _ -> {}, dependencies)
         .withFastRoute(
             PdReadinessChecks.upstreamRoute(
                 () -> !failure.isDone() && warmUp.isFinished(), replica::leader, replica::lag));

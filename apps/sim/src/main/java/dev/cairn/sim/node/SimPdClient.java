@@ -14,6 +14,7 @@ import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.cluster.StoreLoad;
 import dev.cairn.pd.cluster.StoreMeta;
+import dev.cairn.pd.cluster.StoreSettings;
 import dev.cairn.pd.cluster.StoreStats;
 import dev.cairn.pd.schedule.driver.AskSplitResult;
 import dev.cairn.sim.runtime.SimProcess;
@@ -106,7 +107,7 @@ final class SimPdClient implements PdGateway {
             Set.copyOf(report.damagedRegions()));
     callAsync(
         services -> {
-          services.driver().storeHeartbeat(report.store(), stats);
+          services.driver().storeHeartbeat(report.store(), stats, null);
           return services.term();
         },
         this::onPdTerm);
@@ -238,7 +239,8 @@ final class SimPdClient implements PdGateway {
 
   @Override
   public boolean bootstrap(long store, Region first) {
-    return call(services -> services.driver().bootstrap(storeMeta(store), first))
+    return call(
+            services -> services.driver().bootstrap(storeMeta(store), first, StoreSettings.UNKNOWN))
         instanceof BootstrapOutcome.Done;
   }
 
@@ -275,7 +277,8 @@ final class SimPdClient implements PdGateway {
   /// Registers this store with PD.
   public void putStore(long store) {
     for (int attempt = 0; attempt < PUT_STORE_ATTEMPTS_MAX; attempt++) {
-      switch (call(services -> services.driver().putStore(storeMeta(store)))) {
+      switch (call(
+          services -> services.driver().putStore(storeMeta(store), StoreSettings.UNKNOWN))) {
         case PutStoreResult.Accepted _ -> {
           return;
         }

@@ -7,6 +7,7 @@ import dev.cairn.engine.replicated.Region;
 import dev.cairn.pd.cluster.PutStoreResult;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreMeta;
+import dev.cairn.pd.cluster.StoreSettings;
 import dev.cairn.sim.node.ClusterTopology;
 import dev.cairn.sim.node.SimPdServices;
 import dev.cairn.sim.node.SimulatedCluster;
@@ -102,7 +103,8 @@ final class DuplicateStoreAddressTest {
                 0,
                 StoreMeta.State.UP,
                 false,
-                0));
+                0),
+            StoreSettings.UNKNOWN);
   }
 
   @Test

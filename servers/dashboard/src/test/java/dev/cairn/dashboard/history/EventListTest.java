@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.dashboard.history.Event.Kind;
 import dev.cairn.engine.replicated.Region;
+import dev.cairn.pd.cluster.StoreSettings;
 import dev.cairn.pd.schedule.scheduler.SchedulerType;
 import java.time.Duration;
 import java.util.List;
@@ -114,7 +115,7 @@ final class EventListTest {
     cluster.run(2);
     cluster.lead(left, 2, 7);
     cluster.run(1);
-    cluster.driver.putStore(RecordedCluster.store(1, 2));
+    cluster.driver.putStore(RecordedCluster.store(1, 2), StoreSettings.UNKNOWN);
     cluster.alive.add(1L);
     cluster.run(40);
     assertThat(kinds()).doesNotContain(Kind.STORE_FAILED);
@@ -127,7 +128,7 @@ final class EventListTest {
     cluster.shutDown(1);
     cluster.lead(left, 2, 7);
     cluster.run(60);
-    cluster.driver.putStore(RecordedCluster.store(1, 2));
+    cluster.driver.putStore(RecordedCluster.store(1, 2), StoreSettings.UNKNOWN);
     cluster.alive.add(1L);
     cluster.run(40);
     assertThat(kinds()).doesNotContain(Kind.STORE_FAILED, Kind.EVICTION_STARTED);
@@ -140,7 +141,7 @@ final class EventListTest {
   void aSlowStartAfterAPlannedStopIsNoFailureForAMinute() {
     cluster.shutDown(1);
     cluster.run(10);
-    cluster.driver.putStore(RecordedCluster.store(1, 2));
+    cluster.driver.putStore(RecordedCluster.store(1, 2), StoreSettings.UNKNOWN);
     cluster.run(59);
     assertThat(kinds()).doesNotContain(Kind.STORE_FAILED);
     cluster.run(2);
@@ -152,7 +153,7 @@ final class EventListTest {
     cluster.shutDown(1);
     for (int start = 2; start < 8; start++) {
       cluster.run(10);
-      cluster.driver.putStore(RecordedCluster.store(1, start));
+      cluster.driver.putStore(RecordedCluster.store(1, start), StoreSettings.UNKNOWN);
     }
     assertThat(kinds()).contains(Kind.STORE_FAILED);
   }
@@ -191,7 +192,7 @@ final class EventListTest {
 
   @Test
   void joiningAndLeavingAreStateChanges() {
-    cluster.driver.putStore(RecordedCluster.store(4, 1));
+    cluster.driver.putStore(RecordedCluster.store(4, 1), StoreSettings.UNKNOWN);
     cluster.run(1);
     cluster.driver.takeOffline(4, false);
     cluster.run(1);
@@ -249,7 +250,7 @@ final class EventListTest {
             "20: 1 to 0, STORE_FAILURE, NO_QUORUM, 25 s",
             "10: 1 to 0, STORE_FAILURE, NO_QUORUM, 25 s");
 
-    cluster.driver.putStore(RecordedCluster.store(2, 2));
+    cluster.driver.putStore(RecordedCluster.store(2, 2), StoreSettings.UNKNOWN);
     cluster.alive.add(2L);
     cluster.run(2);
     cluster.lead(left, 1, 7);

@@ -11,6 +11,7 @@ import dev.cairn.engine.replicated.Region;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreLoad;
 import dev.cairn.pd.cluster.StoreMeta;
+import dev.cairn.pd.cluster.StoreSettings;
 import dev.cairn.pd.cluster.StoreStats;
 import dev.cairn.pd.config.HealthConfig;
 import dev.cairn.pd.config.ReplicationConfig;
@@ -44,8 +45,10 @@ public final class RecordedCluster {
   public RecordedCluster() {
     driver = newDriver();
     driver.bootstrap(
-        store(1, 1), new Region(10, KeyRange.ALL, new Epoch(1, 1), List.of(peer(10, 1))));
-    STORES.forEach(id -> driver.putStore(store(id, 1)));
+        store(1, 1),
+        new Region(10, KeyRange.ALL, new Epoch(1, 1), List.of(peer(10, 1))),
+        StoreSettings.UNKNOWN);
+    STORES.forEach(id -> driver.putStore(store(id, 1), StoreSettings.UNKNOWN));
     recorder = new HistoryRecorder(history, driver, clock, "pd-1");
   }
 
@@ -111,7 +114,7 @@ public final class RecordedCluster {
   public void run(int count) {
     for (int i = 0; i < count; i++) {
       clock.advance(Duration.ofSeconds(1));
-      alive.forEach(store -> driver.storeHeartbeat(store, StoreStats.NONE));
+      alive.forEach(store -> driver.storeHeartbeat(store, StoreStats.NONE, null));
       if (++seconds % 5 == 0) {
         driver.recordHealthCheck(driver.healthCheckTargets().keySet(), alive, HealthConfig.DEFAULT);
       }
@@ -135,7 +138,8 @@ public final class RecordedCluster {
             0,
             true,
             StoreLoad.UNKNOWN,
-            Set.of()));
+            Set.of()),
+        null);
   }
 
   /// A store heartbeat from store 1 that names one busy Region.

@@ -88,11 +88,6 @@ public final class MetapbCodec {
     return toProto(store).toByteArray();
   }
 
-  /// Serializes a Region for PD metadata.
-  public static byte[] encode(Region region) {
-    return RegionCodec.toBytes(region);
-  }
-
   /// Parses a store from PD metadata. The key is only used in the error message.
   public static StoreMeta decodeStore(Key metaKey, byte[] value) {
     try {

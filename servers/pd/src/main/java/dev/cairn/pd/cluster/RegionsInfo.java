@@ -2,6 +2,7 @@ package dev.cairn.pd.cluster;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
+import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.pd.metadata.kv.MetaBatch;
@@ -225,7 +226,7 @@ public final class RegionsInfo {
       if (info == null) {
         batch.delete(MetaKeys.region(id));
       } else {
-        batch.put(MetaKeys.region(id), MetapbCodec.encode(info.region()));
+        batch.put(MetaKeys.region(id), RegionCodec.toBytes(info.region()));
       }
     }
     unsaved.clear();

@@ -27,25 +27,6 @@ public record StoreInfo(
   private static final Duration PLANNED_STOP_MAX = Duration.ofMinutes(5);
   private static final Duration PLANNED_START_MAX = Duration.ofMinutes(1);
 
-  /// Creates a store with the default weights and limits.
-  public StoreInfo(
-      StoreMeta meta,
-      StoreStats stats,
-      boolean heartbeatSeen,
-      long millisSinceHeartbeat,
-      Condition condition) {
-    this(
-        meta,
-        stats,
-        heartbeatSeen,
-        millisSinceHeartbeat,
-        condition,
-        StoreTuning.DEFAULT,
-        true,
-        true,
-        0);
-  }
-
   /// A placeholder tombstone for a store whose record was purged.
   static StoreInfo purged(long id) {
     var meta =
@@ -59,7 +40,8 @@ public record StoreInfo(
             StoreMeta.State.TOMBSTONE,
             true,
             0);
-    return new StoreInfo(meta, StoreStats.NONE, false, 0, Condition.TOMBSTONE);
+    return new StoreInfo(
+        meta, StoreStats.NONE, false, 0, Condition.TOMBSTONE, StoreTuning.DEFAULT, true, true, 0);
   }
 
   /// A store's status. Offline and Tombstone are persisted; the others follow from the time since

@@ -10,6 +10,8 @@ import java.util.TreeSet;
 
 /// Indexes Region ids by store and by the role of the peer there. Not thread-safe.
 final class StoreRegionIndex {
+  private static final RegionIdsByRole NONE = new RegionIdsByRole();
+
   private final Map<Long, RegionIdsByRole> stores = new HashMap<>();
 
   private record RegionIdsByRole(
@@ -47,23 +49,14 @@ final class StoreRegionIndex {
   }
 
   NavigableSet<Long> leaderRegionIds(long store) {
-    var found = stores.get(store);
-    return found == null
-        ? Collections.emptyNavigableSet()
-        : Collections.unmodifiableNavigableSet(found.leaders);
+    return Collections.unmodifiableNavigableSet(stores.getOrDefault(store, NONE).leaders);
   }
 
   NavigableSet<Long> followerRegionIds(long store) {
-    var found = stores.get(store);
-    return found == null
-        ? Collections.emptyNavigableSet()
-        : Collections.unmodifiableNavigableSet(found.followers);
+    return Collections.unmodifiableNavigableSet(stores.getOrDefault(store, NONE).followers);
   }
 
   NavigableSet<Long> learnerRegionIds(long store) {
-    var found = stores.get(store);
-    return found == null
-        ? Collections.emptyNavigableSet()
-        : Collections.unmodifiableNavigableSet(found.learners);
+    return Collections.unmodifiableNavigableSet(stores.getOrDefault(store, NONE).learners);
   }
 }

@@ -88,6 +88,6 @@ public record ScheduleConfig(
   }
 
   private static void requireNonNegative(String name, int limit) {
-    checkArgument(limit >= 0, name + " must not be negative");
+    checkArgument(limit >= 0, "%s must not be negative", name);
   }
 }

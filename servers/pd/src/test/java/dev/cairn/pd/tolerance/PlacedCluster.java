@@ -11,6 +11,7 @@ import dev.cairn.engine.replicated.Region;
 import dev.cairn.pd.cluster.PutStoreResult;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreMeta;
+import dev.cairn.pd.cluster.StoreSettings;
 import dev.cairn.pd.cluster.StoreStats;
 import dev.cairn.pd.config.HealthConfig;
 import dev.cairn.pd.config.ReplicationConfig;
@@ -100,10 +101,14 @@ final class PlacedCluster {
             false,
             0);
     if (driver.isBootstrapped()) {
-      assertThat(driver.putStore(store)).isInstanceOf(PutStoreResult.Accepted.class);
+      assertThat(driver.putStore(store, StoreSettings.UNKNOWN))
+          .isInstanceOf(PutStoreResult.Accepted.class);
     } else {
       var peer = new Peer(9, id, Peer.Role.VOTER);
-      driver.bootstrap(store, new Region(10, KeyRange.ALL, new Epoch(1, 1), List.of(peer)));
+      driver.bootstrap(
+          store,
+          new Region(10, KeyRange.ALL, new Epoch(1, 1), List.of(peer)),
+          StoreSettings.UNKNOWN);
     }
   }
 
@@ -169,7 +174,7 @@ final class PlacedCluster {
     clock.advance(Duration.ofSeconds(seconds));
     for (var store : driver.stores()) {
       if (!silentStores.contains(store.id())) {
-        driver.storeHeartbeat(store.id(), stats.getOrDefault(store.id(), StoreStats.NONE));
+        driver.storeHeartbeat(store.id(), stats.getOrDefault(store.id(), StoreStats.NONE), null);
       }
     }
     return monitor.get();

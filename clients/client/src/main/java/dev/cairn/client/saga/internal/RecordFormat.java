@@ -100,13 +100,13 @@ public final class RecordFormat {
                 readText(in),
                 readText(in)));
     int step = run.progress().step();
-    checkArgument(step >= 0 && step < signature.steps().size(), "there is no step " + step);
+    checkArgument(step >= 0 && step < signature.steps().size(), "there is no step %s", step);
     return run;
   }
 
   private static Signature readSignature(ByteBuffer in) {
     int kind = in.get();
-    checkArgument(kind == SAGA || kind == TCC, "unknown kind " + kind);
+    checkArgument(kind == SAGA || kind == TCC, "unknown kind %s", kind);
     var name = readText(in);
     var steps = new ArrayList<String>();
     for (int left = in.getInt(); left > 0; left--) {

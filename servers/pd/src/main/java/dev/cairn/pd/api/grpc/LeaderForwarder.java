@@ -13,18 +13,10 @@ import dev.cairn.pd.metadata.member.Membership;
 import java.net.URI;
 
 /// Forwards a request to the PD leader and streams the response back.
-final class LeaderForwarder implements HttpService {
+record LeaderForwarder(Membership membership, PdTls tls) implements HttpService {
   /// Marks a forwarded request, so that two members that each consider the other the leader do not
   /// forward it in a loop.
   static final String FORWARDED_BY_HEADER = "pd-forwarded-by";
-
-  private final Membership membership;
-  private final PdTls tls;
-
-  LeaderForwarder(Membership membership, PdTls tls) {
-    this.membership = membership;
-    this.tls = tls;
-  }
 
   @Override
   public HttpResponse serve(ServiceRequestContext context, HttpRequest request) {

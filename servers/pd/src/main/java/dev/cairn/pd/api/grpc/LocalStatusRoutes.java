@@ -43,12 +43,6 @@ public record LocalStatusRoutes(
   private static final List<HttpMethod> READ_METHODS = List.of(HttpMethod.GET, HttpMethod.HEAD);
   private static final List<String> PING_PATHS = List.of("/pd/ping", "/pd/api/v1/ping");
 
-  /// Without pages.
-  public LocalStatusRoutes(
-      List<StatusRoute> fastRoutes, List<StatusRoute> slowRoutes, Dependencies dependencies) {
-    this(fastRoutes, slowRoutes, _ -> {}, dependencies);
-  }
-
   /// Returns a copy with an additional fast route.
   public LocalStatusRoutes withFastRoute(StatusRoute route) {
     return new LocalStatusRoutes(

@@ -11,20 +11,13 @@ import java.util.function.BooleanSupplier;
 import kvproto.pdpb.PDGrpc;
 
 /// Rejects leader-only RPCs on a follower. Clients match the text and then look up the leader.
-final class NotLeaderInterceptor implements ServerInterceptor {
+record NotLeaderInterceptor(BooleanSupplier servesTso, HandoverDelay.Refusals refusals)
+    implements ServerInterceptor {
   private static final Set<String> FOLLOWER_METHODS =
       Set.of(
           PDGrpc.getGetMembersMethod().getFullMethodName(),
           PDGrpc.getGetClusterInfoMethod().getFullMethodName());
   private static final String TSO_METHOD = PDGrpc.getTsoMethod().getFullMethodName();
-
-  private final BooleanSupplier servesTso;
-  private final HandoverDelay.Refusals refusals;
-
-  NotLeaderInterceptor(BooleanSupplier servesTso, HandoverDelay.Refusals refusals) {
-    this.servesTso = servesTso;
-    this.refusals = refusals;
-  }
 
   @Override
   public <Q, A> ServerCall.Listener<Q> interceptCall(

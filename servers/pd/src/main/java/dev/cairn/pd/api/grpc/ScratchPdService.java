@@ -2,6 +2,7 @@ package dev.cairn.pd.api.grpc;
 
 import dev.cairn.base.env.Clock;
 import dev.cairn.pd.cluster.MetapbCodec;
+import dev.cairn.pd.cluster.StoreSettings;
 import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.config.ScheduleConfig;
 import dev.cairn.pd.metadata.kv.IdAllocator;
@@ -63,7 +64,9 @@ final class ScratchPdService extends PDGrpc.PDImplBase {
             .setRegionEpoch(RegionEpoch.newBuilder().setConfVer(1).setVersion(1))
             .addPeers(leader)
             .build();
-    var _ = driver.bootstrap(MetapbCodec.fromProto(store), MetapbCodec.fromProto(region));
+    var _ =
+        driver.bootstrap(
+            MetapbCodec.fromProto(store), MetapbCodec.fromProto(region), StoreSettings.UNKNOWN);
     var _ =
         driver.regionHeartbeat(
             PdpbCodec.fromProto(

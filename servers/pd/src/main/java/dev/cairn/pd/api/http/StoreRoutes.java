@@ -12,6 +12,7 @@ import com.linecorp.armeria.server.ServerBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.cairn.net.json.Json;
 import dev.cairn.pd.api.http.HttpApi.JsonResponse;
+import dev.cairn.pd.cluster.MetapbCodec;
 import dev.cairn.pd.cluster.StoreChangeResult;
 import dev.cairn.pd.cluster.StoreEvent;
 import dev.cairn.pd.cluster.StoreInfo;
@@ -75,15 +76,8 @@ record StoreRoutes(HttpApi http, PlacementDriver driver, ApiJson apiJson) {
     if (requested.isEmpty()) {
       return list(store -> store.condition() != StoreInfo.Condition.TOMBSTONE);
     }
-    return list(store -> requested.contains(stateNumber(store.meta().state())));
-  }
-
-  private static String stateNumber(StoreMeta.State state) {
-    return switch (state) {
-      case PREPARING, UP -> "0";
-      case OFFLINE -> "1";
-      case TOMBSTONE -> "2";
-    };
+    return list(store ->
+        requested.contains(String.valueOf(MetapbCodec.toProto(store.meta()).getStateValue())));
   }
 
   private JsonResponse storesByName(ServiceRequestContext context) {

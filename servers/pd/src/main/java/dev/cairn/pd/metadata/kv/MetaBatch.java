@@ -10,10 +10,11 @@ import org.jspecify.annotations.Nullable;
 /// An atomic batch of [MetaStore] changes. The last change to a key wins. Not thread-safe.
 public final class MetaBatch {
 
-  private final TreeMap<Key, Change> changes = new TreeMap<>();
+  /// A null value deletes its key.
+  private final TreeMap<Key, byte @Nullable []> changes = new TreeMap<>();
 
   public MetaBatch put(Key key, byte[] value) {
-    return add(key, new Change(value));
+    return add(key, value);
   }
 
   /// Puts a number encoded by [MetaNumberCodec].
@@ -22,17 +23,17 @@ public final class MetaBatch {
   }
 
   public MetaBatch delete(Key key) {
-    return add(key, new Change(null));
+    return add(key, null);
   }
 
   /// No member could apply a committed entry with a key that the engine refuses.
-  private MetaBatch add(Key key, Change change) {
+  private MetaBatch add(Key key, byte @Nullable [] value) {
     if (key.length() > Engine.KEY_BYTES_MAX) {
       throw new IllegalArgumentException(
           "a name or id is too long: its key in PD's metadata would have %d bytes, but the limit is %d"
               .formatted(key.length(), Engine.KEY_BYTES_MAX));
     }
-    changes.put(key, change);
+    changes.put(key, value);
     return this;
   }
 
@@ -42,21 +43,12 @@ public final class MetaBatch {
 
   /// Calls `put` or `delete` for every change, in key order.
   public void forEach(BiConsumer<Key, byte[]> put, Consumer<Key> delete) {
-    changes.forEach((key, change) -> {
-      byte[] value = change.value;
+    changes.forEach((key, value) -> {
       if (value == null) {
         delete.accept(key);
       } else {
         put.accept(key, value);
       }
     });
-  }
-
-  private static final class Change {
-    private final byte @Nullable [] value;
-
-    Change(byte @Nullable [] value) {
-      this.value = value;
-    }
   }
 }

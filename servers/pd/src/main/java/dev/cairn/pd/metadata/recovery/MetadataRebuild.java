@@ -9,6 +9,7 @@ import dev.cairn.base.error.Invariant;
 import dev.cairn.base.format.ClusterFormat;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.base.tso.Timestamps;
+import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.net.access.BlockFile;
 import dev.cairn.net.recovery.StoreSurvey;
 import dev.cairn.pd.cluster.MetapbCodec;
@@ -145,7 +146,7 @@ final class MetadataRebuild {
     var current = new TreeSet<Key>();
     for (var region : evidence.regions().regions()) {
       current.add(MetaKeys.region(region.id()));
-      out.put(MetaKeys.region(region.id()), MetapbCodec.encode(region));
+      out.put(MetaKeys.region(region.id()), RegionCodec.toBytes(region));
     }
     meta.range(MetaKeys.REGIONS, Integer.MAX_VALUE).stream()
         .filter(entry -> !current.contains(entry.key()))

@@ -124,11 +124,6 @@ public final class PlacementDriver {
     return work.apply(coordinator);
   }
 
-  /// Bootstraps the cluster.
-  public BootstrapOutcome bootstrap(StoreMeta store, Region region) {
-    return bootstrap(store, region, StoreSettings.UNKNOWN);
-  }
-
   /// Bootstraps the cluster, which takes the raw format of its first store.
   public BootstrapOutcome bootstrap(StoreMeta store, Region region, StoreSettings settings) {
     return runDurably(() -> {
@@ -173,11 +168,6 @@ public final class PlacementDriver {
   /// All stores including tombstones, ordered by id.
   public synchronized List<StoreInfo> stores() {
     return cluster.stores().all();
-  }
-
-  /// Registers a store that reports no settings, or updates its metadata.
-  public PutStoreResult putStore(StoreMeta store) {
-    return putStore(store, StoreSettings.UNKNOWN);
   }
 
   /// Registers a store or updates its metadata.
@@ -282,11 +272,6 @@ public final class PlacementDriver {
   /// The ids of up to `limit` Regions that the store leads.
   public synchronized List<Long> regionsLedBy(long store, int limit) {
     return cluster.regions().regionsLedBy(store).stream().limit(limit).toList();
-  }
-
-  /// Handles a store heartbeat that has no totals of client requests.
-  public StoreHeartbeatResult storeHeartbeat(long id, StoreStats stats) {
-    return storeHeartbeat(id, stats, null);
   }
 
   /// Handles a store heartbeat.

@@ -6,6 +6,7 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.RegionBounds;
 import dev.cairn.base.env.Clock;
+import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
@@ -148,7 +149,9 @@ public final class UnsafeRecoveryController {
     log.atWarn()
         .addKeyValue("stores", failedStores)
         .log(
-            "unsafe recovery started; the failed stores are removed and committed writes may be lost. Make sure that they are stopped: one that is only cut off from PD may still serve clients");
+            "unsafe recovery started; the failed stores are removed and committed writes may be"
+                + " lost. Make sure that they are stopped: one that is only cut off from PD may"
+                + " still serve clients");
   }
 
   private void resetRound() {
@@ -273,7 +276,8 @@ public final class UnsafeRecoveryController {
       log.atInfo()
           .addKeyValue("regions", recoveredRegions.size())
           .log(
-              "unsafe recovery finished; all regions have a quorum again, but committed writes may have been lost");
+              "unsafe recovery finished; all regions have a quorum again, but committed writes may"
+                  + " have been lost");
     }
     return surviving.stream()
         .collect(
@@ -350,7 +354,7 @@ public final class UnsafeRecoveryController {
         new Region(
             id, hole, new Epoch(1, version), List.of(new Peer(id + 1, store, Peer.Role.VOTER)));
     created.add(region);
-    meta.apply(new MetaBatch().put(MetaKeys.newRegion(id), MetapbCodec.encode(region)));
+    meta.apply(new MetaBatch().put(MetaKeys.newRegion(id), RegionCodec.toBytes(region)));
     recordRecovered(
         region,
         RecoveryPlanFormatter.describe(region, before.stream().map(RegionInfo::region).toList())

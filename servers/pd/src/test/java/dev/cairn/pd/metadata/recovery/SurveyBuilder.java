@@ -3,12 +3,12 @@ package dev.cairn.pd.metadata.recovery;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.format.FormatLevel;
+import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.net.access.BlockFile;
 import dev.cairn.net.recovery.StoreSurvey;
-import dev.cairn.pd.cluster.MetapbCodec;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -69,7 +69,7 @@ final class SurveyBuilder {
 
   private static List<String> encode(List<Region> regions) {
     return regions.stream()
-        .map(region -> Base64.getEncoder().encodeToString(MetapbCodec.encode(region)))
+        .map(region -> Base64.getEncoder().encodeToString(RegionCodec.toBytes(region)))
         .toList();
   }
 }

@@ -7,6 +7,7 @@ import dev.cairn.pd.cluster.StoreInfo.Condition;
 import dev.cairn.pd.cluster.StoreLoad;
 import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.pd.cluster.StoreStats;
+import dev.cairn.pd.cluster.StoreTuning;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -70,7 +71,16 @@ final class StoreProblemTest {
   private static List<StoreProblem> problems(
       Condition condition, int silentMinutes, StoreStats stats) {
     var store =
-        new StoreInfo(META, stats, true, Duration.ofMinutes(silentMinutes).toMillis(), condition);
+        new StoreInfo(
+            META,
+            stats,
+            true,
+            Duration.ofMinutes(silentMinutes).toMillis(),
+            condition,
+            StoreTuning.DEFAULT,
+            true,
+            true,
+            0);
     return Stream.of(StoreProblem.values()).filter(problem -> problem.affects(store, 0.8)).toList();
   }
 }

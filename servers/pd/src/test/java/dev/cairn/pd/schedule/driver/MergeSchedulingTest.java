@@ -10,6 +10,7 @@ import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.pd.cluster.RegionInfo;
+import dev.cairn.pd.cluster.StoreSettings;
 import dev.cairn.pd.cluster.StoreStats;
 import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.metadata.kv.IdAllocator;
@@ -45,9 +46,10 @@ final class MergeSchedulingTest {
             new IdAllocator(meta),
             LIMITS.toScheduleConfig(Duration.ofMinutes(30)),
             ReplicationConfig.DEFAULT);
-    driver.bootstrap(ScriptedCluster.store(1, "h1"), region(10, "", "", 1, 1));
+    driver.bootstrap(
+        ScriptedCluster.store(1, "h1"), region(10, "", "", 1, 1), StoreSettings.UNKNOWN);
     for (long store = 2; store <= 4; store++) {
-      driver.putStore(ScriptedCluster.store(store, "h" + store));
+      driver.putStore(ScriptedCluster.store(store, "h" + store), StoreSettings.UNKNOWN);
     }
   }
 
@@ -61,7 +63,7 @@ final class MergeSchedulingTest {
 
   private @Nullable ScheduleCommand report(Region region, long bytes) {
     for (long store = 1; store <= 4; store++) {
-      driver.storeHeartbeat(store, StoreStats.NONE);
+      driver.storeHeartbeat(store, StoreStats.NONE, null);
     }
     var info =
         new RegionInfo(

@@ -11,6 +11,7 @@ import dev.cairn.engine.replicated.Region;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreLoad;
 import dev.cairn.pd.cluster.StoreMeta;
+import dev.cairn.pd.cluster.StoreSettings;
 import dev.cairn.pd.cluster.StoreStats;
 import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.metadata.kv.IdAllocator;
@@ -115,9 +116,12 @@ final class MultiRegionCluster {
     var store = ScriptedCluster.store(id, "h" + id + ":20160");
     if (stores.isEmpty()) {
       var peer = new Peer(100, id, Peer.Role.VOTER);
-      driver.bootstrap(store, new Region(101, KeyRange.ALL, new Epoch(1, 1), List.of(peer)));
+      driver.bootstrap(
+          store,
+          new Region(101, KeyRange.ALL, new Epoch(1, 1), List.of(peer)),
+          StoreSettings.UNKNOWN);
     } else {
-      driver.putStore(store);
+      driver.putStore(store, StoreSettings.UNKNOWN);
     }
     stores.put(id, store);
     return id;
@@ -141,7 +145,7 @@ final class MultiRegionCluster {
             false,
             0);
     stores.put(store, meta);
-    driver.putStore(meta);
+    driver.putStore(meta, StoreSettings.UNKNOWN);
     return this;
   }
 
@@ -212,7 +216,7 @@ final class MultiRegionCluster {
             false,
             StoreLoad.UNKNOWN,
             Set.of()));
-    driver.storeHeartbeat(store, stats(store));
+    driver.storeHeartbeat(store, stats(store), null);
     return this;
   }
 
@@ -329,7 +333,7 @@ final class MultiRegionCluster {
       if (second % 10 == 0) {
         stores.keySet().stream()
             .filter(id -> !dead.contains(id))
-            .forEach(id -> driver.storeHeartbeat(id, stats(id)));
+            .forEach(id -> driver.storeHeartbeat(id, stats(id), null));
       }
       if (second % 60 == 0) {
         List.copyOf(regions.keySet())

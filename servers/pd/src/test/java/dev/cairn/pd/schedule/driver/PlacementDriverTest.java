@@ -125,7 +125,7 @@ final class PlacementDriverTest {
     assertThat(condition(stores[2])).isEqualTo(StoreInfo.Condition.TOMBSTONE);
     assertThat(cluster.story)
         .containsExactly("learner " + four, "voter " + four, "remove " + stores[2]);
-    assertThat(cluster.driver().storeHeartbeat(stores[2], StoreStats.NONE))
+    assertThat(cluster.driver().storeHeartbeat(stores[2], StoreStats.NONE, null))
         .isEqualTo(StoreHeartbeatResult.TOMBSTONE);
     assertThat(cluster.tryJoin(stores[2], "h9:20160"))
         .isInstanceOf(PutStoreResult.IsTombstone.class);

@@ -9,6 +9,7 @@ import dev.cairn.engine.replicated.Epoch;
 import dev.cairn.engine.replicated.Peer;
 import dev.cairn.engine.replicated.Region;
 import dev.cairn.pd.cluster.RegionInfo;
+import dev.cairn.pd.cluster.StoreSettings;
 import dev.cairn.pd.cluster.StoreStats;
 import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.metadata.kv.IdAllocator;
@@ -46,8 +47,8 @@ final class RegionJobTest {
     var store = ScriptedCluster.store(STORE, "h1:20160");
     var peer = new Peer(3, STORE, Peer.Role.VOTER);
     var first = new Region(2, KeyRange.ALL, new Epoch(1, 1), List.of(peer));
-    driver.bootstrap(store, first);
-    driver.storeHeartbeat(STORE, StoreStats.NONE);
+    driver.bootstrap(store, first, StoreSettings.UNKNOWN);
+    driver.storeHeartbeat(STORE, StoreStats.NONE, null);
     report(first);
   }
 

@@ -11,6 +11,7 @@ import dev.cairn.pd.cluster.BootstrapOutcome;
 import dev.cairn.pd.cluster.PutStoreResult;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreMeta;
+import dev.cairn.pd.cluster.StoreSettings;
 import dev.cairn.pd.cluster.StoreStats;
 import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.config.ScheduleConfig;
@@ -50,7 +51,8 @@ final class ScriptedCluster {
     var first = store(ids.next(), "h1:20160");
     leader = new Peer(ids.next(), first.id(), Peer.Role.VOTER);
     region = new Region(ids.next(), KeyRange.ALL, new Epoch(1, 1), List.of(leader));
-    assertThat(driver.bootstrap(first, region)).isInstanceOf(BootstrapOutcome.Done.class);
+    assertThat(driver.bootstrap(first, region, StoreSettings.UNKNOWN))
+        .isInstanceOf(BootstrapOutcome.Done.class);
     stores.put(first.id(), first);
   }
 
@@ -97,7 +99,7 @@ final class ScriptedCluster {
 
   PutStoreResult tryJoin(long id, String address) {
     var store = store(id, address);
-    var outcome = driver.putStore(store);
+    var outcome = driver.putStore(store, StoreSettings.UNKNOWN);
     if (outcome instanceof PutStoreResult.Accepted) {
       stores.put(id, store);
     }
@@ -154,7 +156,7 @@ final class ScriptedCluster {
       if (s % 10 == 0) {
         for (long id : stores.keySet()) {
           if (!dead.contains(id)) {
-            driver.storeHeartbeat(id, StoreStats.NONE);
+            driver.storeHeartbeat(id, StoreStats.NONE, null);
           }
         }
         report();

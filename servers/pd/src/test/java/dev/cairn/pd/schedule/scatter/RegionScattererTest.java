@@ -11,6 +11,7 @@ import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.cluster.StoreMeta;
 import dev.cairn.pd.cluster.StoreStats;
+import dev.cairn.pd.cluster.StoreTuning;
 import dev.cairn.pd.metadata.kv.IdAllocator;
 import dev.cairn.pd.metadata.kv.MapMetaStore;
 import dev.cairn.pd.schedule.checker.StoreSetInformer;
@@ -52,7 +53,8 @@ final class RegionScattererTest {
             StoreMeta.State.UP,
             false,
             0);
-    return new StoreInfo(meta, StoreStats.NONE, true, 0, condition);
+    return new StoreInfo(
+        meta, StoreStats.NONE, true, 0, condition, StoreTuning.DEFAULT, true, true, 0);
   }
 
   /// A Region led by its first voter.

@@ -12,6 +12,7 @@ import dev.cairn.engine.replicated.Region;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.pd.cluster.StoreInfo;
 import dev.cairn.pd.cluster.StoreMeta;
+import dev.cairn.pd.cluster.StoreSettings;
 import dev.cairn.pd.cluster.StoreStats;
 import dev.cairn.pd.config.ReplicationConfig;
 import dev.cairn.pd.config.ScheduleConfig;
@@ -71,9 +72,9 @@ final class UnsafeRecoveryControllerTest {
   @BeforeEach
   void bootstrap() {
     var first = new Region(10, KeyRange.ALL, new Epoch(1, 1), List.of(peerOn(1)));
-    driver.bootstrap(store(1), first);
+    driver.bootstrap(store(1), first, StoreSettings.UNKNOWN);
     for (long id = 2; id <= 5; id++) {
-      driver.putStore(store(id));
+      driver.putStore(store(id), StoreSettings.UNKNOWN);
     }
     var left = region(11, "", "m", 2, 1, 4, 5);
     report(left, 4);
@@ -103,7 +104,7 @@ final class UnsafeRecoveryControllerTest {
       }
     });
     for (long store : List.copyOf(disks.keySet())) {
-      driver.storeHeartbeat(store, StoreStats.NONE);
+      driver.storeHeartbeat(store, StoreStats.NONE, null);
       var storePlan = driver.recoveryPlan(store);
       if (storePlan != null) {
         assertThat(
