@@ -72,7 +72,7 @@ final class CrypterFlags {
           hasKey()
               ? "--crypter.method must be " + name + " for a key of this length"
               : "a --crypter.method other than plaintext needs --crypter.key-file or"
-                    + " --crypter.key");
+                  + " --crypter.key");
     }
     return BrCipher.of(
         CipherInfo.newBuilder()

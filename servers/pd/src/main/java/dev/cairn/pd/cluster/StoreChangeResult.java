@@ -2,22 +2,14 @@ package dev.cairn.pd.cluster;
 
 /// The result of a request to change a store.
 public sealed interface StoreChangeResult {
-  /// A description for the user.
-  String message();
-
   /// The change was applied or was already in effect.
   ///
   /// @param store the resulting metadata
-  record Done(StoreMeta store) implements StoreChangeResult {
-    @Override
-    public String message() {
-      return "store " + store.id() + " is " + store.state();
-    }
-  }
+  record Done(StoreMeta store) implements StoreChangeResult {}
 
   /// The store was never registered.
   record Unknown(long id) implements StoreChangeResult {
-    @Override
+    /// A description for the user.
     public String message() {
       return "store " + Long.toUnsignedString(id) + " not found";
     }
@@ -25,7 +17,7 @@ public sealed interface StoreChangeResult {
 
   /// The store has been permanently removed from the cluster.
   record Removed(long id) implements StoreChangeResult {
-    @Override
+    /// A description for the user.
     public String message() {
       return "store " + id + " has been removed: it is a tombstone, and its id is never used again";
     }

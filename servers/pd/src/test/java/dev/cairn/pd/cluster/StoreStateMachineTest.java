@@ -40,7 +40,10 @@ final class StoreStateMachineTest {
   @Test
   void aRefusalSaysWhatToDoInstead() {
     var destroyed = store(StoreMeta.State.OFFLINE, true);
-    assertThat(StoreStateMachine.transition(destroyed, StoreEvent.DELETE_CANCELLED).message())
+    assertThat(
+            ((StoreChangeResult.Refused)
+                    StoreStateMachine.transition(destroyed, StoreEvent.DELETE_CANCELLED))
+                .message())
         .contains("store 7 has been physically destroyed")
         .contains("start a new store");
   }

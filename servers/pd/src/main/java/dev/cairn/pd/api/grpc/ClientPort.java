@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import kvproto.pdpb.PDGrpc;
 import org.jspecify.annotations.Nullable;
 
@@ -139,7 +140,9 @@ public final class ClientPort implements AutoCloseable {
 
   /// The names of all methods of `pdpb.PD`.
   public static Set<String> methods() {
-    return RateLimitDecorator.methods();
+    return PDGrpc.getServiceDescriptor().getMethods().stream()
+        .map(method -> String.valueOf(method.getBareMethodName()))
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   /// Starts serving TSO while the new leader loads the rest of its state. It does not replace the

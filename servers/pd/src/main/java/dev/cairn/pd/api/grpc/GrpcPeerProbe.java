@@ -3,6 +3,7 @@ package dev.cairn.pd.api.grpc;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.format.MemberFormat;
 import dev.cairn.pd.metadata.member.Greeting;
+import dev.cairn.pd.metadata.member.Member;
 import dev.cairn.pd.metadata.member.PeerAnswer;
 import dev.cairn.pd.metadata.member.PeerProbe;
 import dev.cairn.rpc.channel.ChannelPool;
@@ -72,7 +73,7 @@ record GrpcPeerProbe(ChannelPool channels) implements PeerProbe {
     if (greeting == null || response.getMembersCount() == 0 || response.hasHeader()) {
       return Optional.empty();
     }
-    var members = response.getMembersList().stream().map(PdpbCodec::fromProto).toList();
+    var members = response.getMembersList().stream().map(Member::fromProto).toList();
     return Optional.of(
         new PeerAnswer(
             greeting,

@@ -53,15 +53,6 @@ final class PdpbCodec {
         .build();
   }
 
-  static Member fromProto(kvproto.pdpb.Member member) {
-    return new Member(
-        member.getMemberId(),
-        member.getName(),
-        member.getPeerUrlsList(),
-        member.getClientUrlsList(),
-        member.getLeaderPriority());
-  }
-
   static Region toProto(RegionInfo info) {
     var out = Region.newBuilder().setRegion(RegionCodec.toProto(info.region()));
     var leader = info.leader();

@@ -72,13 +72,6 @@ final class RateLimitDecorator extends SimpleDecoratingHttpService {
     this.lastLogNanos = new AtomicLong(clock.monotonicNanos() - LOG_INTERVAL_NANOS);
   }
 
-  /// The names of all methods that can be limited.
-  static Set<String> methods() {
-    return PDGrpc.getServiceDescriptor().getMethods().stream()
-        .map(method -> String.valueOf(method.getBareMethodName()))
-        .collect(Collectors.toUnmodifiableSet());
-  }
-
   @Override
   public HttpResponse serve(ServiceRequestContext context, HttpRequest request) throws Exception {
     var path = context.path();
@@ -124,7 +117,8 @@ final class RateLimitDecorator extends SimpleDecoratingHttpService {
           .addKeyValue("method", context.path())
           .addKeyValue("client", context.remoteAddress())
           .log(
-              "PD is overloaded; rejecting queries with RESOURCE_EXHAUSTED so that clients back off and retry");
+              "PD is overloaded; rejecting queries with RESOURCE_EXHAUSTED so that clients back off"
+                  + " and retry");
     }
   }
 }

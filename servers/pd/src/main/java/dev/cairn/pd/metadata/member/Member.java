@@ -60,15 +60,18 @@ public record Member(
 
   public static Member decode(byte[] encoded) {
     try {
-      var member = kvproto.pdpb.Member.parseFrom(encoded);
-      return new Member(
-          member.getMemberId(),
-          member.getName(),
-          member.getPeerUrlsList(),
-          member.getClientUrlsList(),
-          member.getLeaderPriority());
+      return fromProto(kvproto.pdpb.Member.parseFrom(encoded));
     } catch (InvalidProtocolBufferException e) {
       throw new CairnException(ErrorCode.FILE_CORRUPT, "corrupt member record in PD metadata", e);
     }
+  }
+
+  public static Member fromProto(kvproto.pdpb.Member member) {
+    return new Member(
+        member.getMemberId(),
+        member.getName(),
+        member.getPeerUrlsList(),
+        member.getClientUrlsList(),
+        member.getLeaderPriority());
   }
 }

@@ -1,5 +1,8 @@
 package dev.cairn.pd.schedule.scheduler;
 
+import static dev.cairn.pd.schedule.operator.Operator.Kind.HOT_REGION;
+import static dev.cairn.pd.schedule.operator.Operator.Kind.LEADER;
+import static dev.cairn.pd.schedule.operator.Operator.Kind.REGION;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.cairn.base.env.Clock;
@@ -78,17 +81,24 @@ public final class SchedulerController {
     return switch (type) {
       case BALANCE_HOT_REGION -> {
         var settings = settings(name, BalanceHotRegionConfig.DEFAULT);
-        yield hotRegionScheduler(name, settings, new BalanceHotRegionScheduler(settings));
+        yield new Scheduler(
+            name, Set.of(HOT_REGION), settings, new BalanceHotRegionScheduler(settings));
       }
       case BALANCE_LEADER ->
-          leaderScheduler(
-              name, batchSettings(name, 4), new BalanceLeaderScheduler(type.baseName()));
+          new Scheduler(
+              name,
+              Set.of(LEADER),
+              batchSettings(name, 4),
+              new BalanceLeaderScheduler(type.baseName()));
       case BALANCE_REGION ->
-          regionScheduler(
-              name, batchSettings(name, 1), new BalanceRegionScheduler(type.baseName()));
+          new Scheduler(
+              name,
+              Set.of(REGION),
+              batchSettings(name, 1),
+              new BalanceRegionScheduler(type.baseName()));
       case EVICT_LEADER -> {
         var settings = settings(name, StoreListConfig.NONE);
-        yield leaderScheduler(name, settings, new EvictLeaderScheduler(settings));
+        yield new Scheduler(name, Set.of(LEADER), settings, new EvictLeaderScheduler(settings));
       }
       case EVICT_SLOW_STORE ->
           conditionalEvictScheduler(type, settings(name, EvictSlowStoreConfig.DEFAULT));
@@ -96,27 +106,30 @@ public final class SchedulerController {
           conditionalEvictScheduler(type, settings(name, EvictStoppingStoreConfig.DEFAULT));
       case GRANT_HOT_REGION -> {
         var settings = settings(name, GrantHotRegionConfig.NONE);
-        yield hotRegionScheduler(name, settings, new GrantHotRegionScheduler(settings));
+        yield new Scheduler(
+            name, Set.of(HOT_REGION), settings, new GrantHotRegionScheduler(settings));
       }
       case GRANT_LEADER -> {
         var settings = settings(name, StoreListConfig.NONE);
-        yield leaderScheduler(name, settings, new GrantLeaderScheduler(settings));
+        yield new Scheduler(name, Set.of(LEADER), settings, new GrantLeaderScheduler(settings));
       }
-      case LABEL -> leaderScheduler(name, batchSettings(name, 1), new LabelScheduler());
+      case LABEL ->
+          new Scheduler(name, Set.of(LEADER), batchSettings(name, 1), new LabelScheduler());
       case SCATTER_RANGE -> {
         var settings = settings(name, ScatterRangeConfig.ALL);
         var strategy = new ScatterRangeScheduler(SchedulerType.rangeOf(name), settings, clock);
-        var kinds = Set.of(Operator.Kind.LEADER, Operator.Kind.REGION);
+        var kinds = Set.of(LEADER, REGION);
         yield new Scheduler(name, kinds, settings, strategy);
       }
       case SHUFFLE_HOT_REGION -> {
         var settings = settings(name, new ShuffleHotRegionConfig(1));
-        yield hotRegionScheduler(name, settings, new ShuffleHotRegionScheduler(settings));
+        yield new Scheduler(
+            name, Set.of(HOT_REGION), settings, new ShuffleHotRegionScheduler(settings));
       }
       case SHUFFLE_LEADER ->
-          leaderScheduler(name, batchSettings(name, 1), new ShuffleLeaderScheduler());
+          new Scheduler(name, Set.of(LEADER), batchSettings(name, 1), new ShuffleLeaderScheduler());
       case SHUFFLE_REGION ->
-          regionScheduler(name, batchSettings(name, 1), new ShuffleRegionScheduler());
+          new Scheduler(name, Set.of(REGION), batchSettings(name, 1), new ShuffleRegionScheduler());
     };
   }
 
@@ -130,23 +143,11 @@ public final class SchedulerController {
 
   private Scheduler conditionalEvictScheduler(
       SchedulerType type, OnlineConfig<? extends EvictionCondition> settings) {
-    return leaderScheduler(
-        type.text(), settings, new ConditionalEvictScheduler(settings, clock, type.baseName()));
-  }
-
-  private static Scheduler leaderScheduler(
-      String name, OnlineConfig<? extends SchedulerConfig> settings, SchedulingStrategy strategy) {
-    return new Scheduler(name, Set.of(Operator.Kind.LEADER), settings, strategy);
-  }
-
-  private static Scheduler regionScheduler(
-      String name, OnlineConfig<? extends SchedulerConfig> settings, SchedulingStrategy strategy) {
-    return new Scheduler(name, Set.of(Operator.Kind.REGION), settings, strategy);
-  }
-
-  private static Scheduler hotRegionScheduler(
-      String name, OnlineConfig<? extends SchedulerConfig> settings, SchedulingStrategy strategy) {
-    return new Scheduler(name, Set.of(Operator.Kind.HOT_REGION), settings, strategy);
+    return new Scheduler(
+        type.text(),
+        Set.of(LEADER),
+        settings,
+        new ConditionalEvictScheduler(settings, clock, type.baseName()));
   }
 
   /// The names of the enabled schedulers.

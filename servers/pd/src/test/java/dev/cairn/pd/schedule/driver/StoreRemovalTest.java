@@ -42,7 +42,7 @@ final class StoreRemovalTest {
   private void assertRefused(long store, String... texts) {
     var result = remove(store, false);
     assertThat(result).isInstanceOf(StoreChangeResult.Refused.class);
-    assertThat(result.message()).contains(texts);
+    assertThat(((StoreChangeResult.Refused) result).message()).contains(texts);
     assertThat(condition(store)).isEqualTo(Condition.UP);
   }
 
