@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /// Calls each Region through a client with the default settings, and prints a line for each call in
-/// the format of [CallLog]. It uses only the API of release 0.3, so that it runs with other builds.
+/// the format of [CallLog]. It uses only the documented API, so that it runs with other builds.
 /// Arguments: PD's addresses, and the number of Regions.
 public final class FailoverLoad {
   static final String RAW_PUT = "raw-put";
