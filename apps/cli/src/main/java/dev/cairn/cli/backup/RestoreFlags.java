@@ -176,8 +176,8 @@ final class RestoreFlags {
         && new FilteredSource(source, new PrefixFilter(into)).hasKeys()) {
       console.note(
           ("warning: the backup itself has keys under \"%s\". This command selects no keys: it"
-               + " restores all, with that prefix added. To get those keys back, use 'cairn undo';"
-               + " to copy only them, add --only-prefix")
+                  + " restores all, with that prefix added. To get those keys back, use 'cairn undo';"
+                  + " to copy only them, add --only-prefix")
               .formatted(Printable.of(into.bytes())));
     }
   }

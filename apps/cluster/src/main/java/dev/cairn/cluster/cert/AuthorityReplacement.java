@@ -4,7 +4,6 @@ import static dev.cairn.base.error.InvalidInput.requireValid;
 import static dev.cairn.cluster.cert.CertificateDirectory.CA;
 import static dev.cairn.cluster.cert.CertificateDirectory.keyHash;
 
-import dev.cairn.base.error.CairnException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.security.GeneralSecurityException;

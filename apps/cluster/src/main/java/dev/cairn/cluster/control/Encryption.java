@@ -2,7 +2,6 @@ package dev.cairn.cluster.control;
 
 import static dev.cairn.base.error.InvalidInput.requireValid;
 
-import dev.cairn.base.error.CairnException;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;

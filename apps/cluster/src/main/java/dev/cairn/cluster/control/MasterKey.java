@@ -3,7 +3,6 @@ package dev.cairn.cluster.control;
 import static dev.cairn.base.error.InvalidInput.requireValid;
 
 import dev.cairn.base.encryption.MasterKeyFile;
-import dev.cairn.base.error.CairnException;
 import java.util.HexFormat;
 import java.util.Map;
 

@@ -6,7 +6,6 @@ import com.google.common.base.Throwables;
 import com.hivemq.client.mqtt.MqttGlobalPublishFilter;
 import com.hivemq.client.mqtt.mqtt5.message.connect.Mqtt5Connect;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
-import dev.cairn.base.error.CairnException;
 import dev.cairn.gateway.config.GatewayConfig;
 import dev.cairn.gateway.mapping.DeviceMessage;
 import dev.cairn.gateway.mapping.Mapping;

@@ -8,7 +8,6 @@ import dev.cairn.backup.format.LogHeader;
 import dev.cairn.backup.full.ProgressFile;
 import dev.cairn.backup.history.HistoryFile;
 import dev.cairn.backup.storage.ExternalStorage;
-import dev.cairn.backup.storage.NewerFormatException;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;

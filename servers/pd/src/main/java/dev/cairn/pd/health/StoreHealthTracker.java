@@ -2,7 +2,6 @@ package dev.cairn.pd.health;
 
 import dev.cairn.pd.cluster.StoreLoad;
 import dev.cairn.pd.config.HealthConfig;
-import dev.cairn.pd.config.Trigger;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
