@@ -109,7 +109,6 @@ public final class Dashboard implements PdExtension {
   }
 
   private Consumer<ServerBuilder> leaderRoutes(LeaderState leader, LiveViews live) {
-
     var views =
         new TreeMap<>(HistoryViews.of(history.history(), leader.driver(), member.env().clock()));
     views.putAll(live.byName());

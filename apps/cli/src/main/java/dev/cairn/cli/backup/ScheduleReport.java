@@ -33,7 +33,6 @@ record ScheduleReport(ClusterFlags cluster, Console console, LogOutput output) {
   /// Prints the status, and returns 1 if it has a problem.
   int show() {
     try (var http = new JsonHttpClient(cluster.timeout(), cluster.tls())) {
-
       var response = read(http);
       return show(response, problems(response, ""));
     }

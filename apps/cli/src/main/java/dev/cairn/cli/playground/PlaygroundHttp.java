@@ -40,7 +40,6 @@ final class PlaygroundHttp {
   }
 
   private String start(PlaygroundConfig config, int number) {
-
     var keyspace = config.stores().getFirst().storage().apiVersion() == 2 ? "DEFAULT" : "";
     var started =
         HttpCommand.newServer(

@@ -34,7 +34,6 @@ record LeaderZoneSetting(String zone, PdHttpClient pd) {
   }
 
   private void set() {
-
     requireValid(zone.isEmpty() || hasStore(), "no store is in the leader zone '" + zone + "'");
     pd.send(
         "POST", ReplicationResponse.ROUTE, JsonNodeFactory.instance.objectNode().put(KEY, zone));

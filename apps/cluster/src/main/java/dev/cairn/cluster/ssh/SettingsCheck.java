@@ -143,7 +143,6 @@ final class SettingsCheck {
     var error =
         result.errors.isEmpty() ? "the release has refused the settings" : result.errors.getLast();
     if (!POSITION.matcher(error).find() && !printConfig(first.command(), "", "").succeeded) {
-
       throw new IOException(String.join(" ", result.errors));
     }
     var keys = config.lines().map(line -> line.substring(0, line.indexOf(" = "))).toList();

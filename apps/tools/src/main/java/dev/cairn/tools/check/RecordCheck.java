@@ -103,7 +103,6 @@ final class RecordCheck {
         start = page.getNextKey();
       } while (!start.isEmpty());
     } catch (CairnException e) {
-
       problems.add(
           new Problem(Problem.Kind.RECORDS_NOT_CHECKED, region.id(), 0, name + e.getMessage()));
     }

@@ -129,7 +129,6 @@ public final class ForcedCutOver {
   }
 
   private void fencePrimary(Claim claim, String peer, Promotion promotion) {
-
     if (primary == null) {
       promotion.warn(
           "could not fence the old primary without --from, so keep clients away from it");

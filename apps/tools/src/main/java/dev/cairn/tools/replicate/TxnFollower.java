@@ -148,7 +148,6 @@ final class TxnFollower {
   /// standby has moved on or was cut over.
   private boolean recordFailure(ReplicationState state, RejectedException failure) {
     if (failure.getCause() instanceof FeedGapException cause) {
-
       failUnlessMoved(state, ErrorLine.of(cause));
       return false;
     }

@@ -19,7 +19,6 @@ public final class FeedGapException extends RuntimeException {
 
   /// The failure of a watch that a store has refused, with this cause if the reason is a gap.
   static RejectedException rejection(Compatibility refusal) {
-
     var gap = refusal.getCairnGap();
 
     return gap.isEmpty()

@@ -85,7 +85,6 @@ public final class ConfigBinder {
   /// Binds one TOML document, collecting all problems.
   private record DocumentBinding(
       ConfigSource.Document document, List<String> knownKeys, List<String> problems) {
-
     Record bind(Record base, TomlTable table, List<String> path) {
       var components = base.getClass().getRecordComponents();
       var values = new @Nullable Object[components.length];
@@ -146,7 +145,6 @@ public final class ConfigBinder {
 
   /// Binds command-line flags, collecting all problems.
   private record FlagBinding(ConfigSource.Flags flags, List<String> problems) {
-
     Record bind(Record base, String prefix) {
       var components = base.getClass().getRecordComponents();
       var values = new @Nullable Object[components.length];

@@ -223,7 +223,6 @@ final class RestoreTarget {
 
   /// Passes the key and the checksum of each pair in `range` that is live at `liveAt` to `sink`.
   void list(ColumnFamily family, KeyRange range, long liveAt, ObjLongConsumer<Key> sink) {
-
     scan(
         request(family, range, liveAt).setList(true),
         page ->

@@ -114,7 +114,6 @@ final class ResumeCheck {
   }
 
   private static CairnException clientsWrote(String evidence) {
-
     return new CairnException(
         ErrorCode.REQUEST_FAILED,
         "clients have written to the target since the restore began: "

@@ -53,7 +53,6 @@ public final class ZoneCommitRule {
 
   /// Advances the leader's wait by one tick of the given length.
   public void tick(Region region, Duration tick) {
-
     if (!semiSync.isEnabled()) {
       reset();
     } else if (twoZoneIndex >= checkpoint) {

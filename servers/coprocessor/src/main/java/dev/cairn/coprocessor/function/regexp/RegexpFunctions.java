@@ -54,7 +54,6 @@ public final class RegexpFunctions {
   /// @param matchType the position of the match type
   private static Expression compile(
       Call call, EvalType result, int required, int matchType, Body body) {
-
     var checked =
         call.expect(
             result, required, matchType + 1, i -> i < required || i == matchType ? STRING : INT);

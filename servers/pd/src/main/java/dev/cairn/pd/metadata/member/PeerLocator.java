@@ -219,7 +219,6 @@ public final class PeerLocator {
   /// A process that names no cluster may belong to a new one with the same ids, so it is trusted
   /// only where the metadata expects it.
   private boolean isPeer(Greeting own, Greeting other, boolean isRecorded) {
-
     return own.sharesGroupWith(other) && (other.cluster() != 0 || own.cluster() == 0 || isRecorded);
   }
 
