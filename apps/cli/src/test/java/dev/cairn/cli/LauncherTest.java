@@ -529,8 +529,7 @@ final class LauncherTest {
     javaHome("25");
     assertThat(box.fails("cairn", "release", "--platform", "all", "--platform", "windows"))
         .isEqualTo(
-            "cairn: unknown platform 'windows'; choose from linux-x86_64, linux-aarch64,"
-                + " macos-x86_64, macos-aarch64 or all\n");
+            "cairn: unknown platform 'windows'; choose from linux-x86_64, linux-aarch64, macos-x86_64, macos-aarch64 or all\n");
     assertThat(box.fails("cairn", "release", "--platform=")).contains("unknown platform ''");
     assertThat(box.fails("cairn", "release", "--platform")).contains("needs a name");
     assertThat(box.fails("cairn", "release", "linux-x86_64")).contains("takes only --platform");

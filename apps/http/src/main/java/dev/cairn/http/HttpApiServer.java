@@ -124,8 +124,7 @@ public final class HttpApiServer implements AutoCloseable {
           ErrorCode.CONFIG_INVALID,
           "without authentication the HTTP API listens only on loopback, not on "
               + listen
-              + "; authentication needs a cluster with roles, and --ca-path, --cert-path and"
-              + " --key-path");
+              + "; authentication needs a cluster with roles, and --ca-path, --cert-path and --key-path");
     }
   }
 

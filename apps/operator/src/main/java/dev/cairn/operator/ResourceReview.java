@@ -63,8 +63,7 @@ record ResourceReview(CairnCluster.Spec spec, Controller controller, Observation
           "CaReplaced",
           valid.isEmpty()
               ? ""
-              : "tokens of the HTTP API outlast the old CA; see 'cairn token list', and run 'cairn"
-                  + " token revoke ID' for each one that you do not know: "
+              : "tokens of the HTTP API outlast the old CA; see 'cairn token list', and run 'cairn token revoke ID' for each one that you do not know: "
                   + list(", ", valid));
     } catch (CairnException _) {
       // The condition is then unknown, which must not hold up a repair.

@@ -99,8 +99,7 @@ final class ProposalHandler {
     }
     if (data.length == 0 && !change.leavesJoint()) {
       throw new IllegalArgumentException(
-          "a conf change entry without data means leaving the joint configuration, but the change"
-              + " is "
+          "a conf change entry without data means leaving the joint configuration, but the change is "
               + change);
     }
     return switch (ChangeCalculator.apply(state.configuration(), change)) {

@@ -44,8 +44,7 @@ final class ActivityViewsTest {
     assertThat(cluster.verdict())
         .containsExactly(
             "degraded",
-            "Store 2 is overloaded: it shed 1,250 requests in the last minute; bottleneck: memory"
-                + " (1,200), disk (50)");
+            "Store 2 is overloaded: it shed 1,250 requests in the last minute; bottleneck: memory (1,200), disk (50)");
     assertThat(cluster.overview().stores()).isEqualTo(new OverviewView.Nodes(4, 4));
 
     cluster.pass(Duration.ofSeconds(16));
@@ -124,8 +123,7 @@ final class ActivityViewsTest {
     assertThat(cluster.verdict())
         .containsExactly(
             "degraded",
-            "Transaction 7 of the client 'shop' has been blocking others for 15 s; see 'cairn ctl"
-                + " clients'");
+            "Transaction 7 of the client 'shop' has been blocking others for 15 s; see 'cairn ctl clients'");
     var view = cluster.views.overview().clients();
     assertThat(view.answer(request("")).locks()).map(row -> row.key().text()).containsOnly("alice");
     assertThat(view.answer(ViewCluster.redacted("")).locks())

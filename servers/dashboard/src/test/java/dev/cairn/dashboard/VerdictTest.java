@@ -311,8 +311,7 @@ final class VerdictTest {
     assertThat(cluster.verdict())
         .containsExactly(
             "healthy",
-            "Store 1 is healthy, but its machine's CPU is at more than 95 %, for 600 s, so PD gives"
-                + " it no more leaders or replicas");
+            "Store 1 is healthy, but its machine's CPU is at more than 95 %, for 600 s, so PD gives it no more leaders or replicas");
   }
 
   @Test
@@ -430,8 +429,7 @@ final class VerdictTest {
     assertThat(cluster.verdict())
         .containsExactly(
             "fenced",
-            "Keyspace shop refuses writes (standby), until 'cairn replicate --cut-over' makes it"
-                + " the primary");
+            "Keyspace shop refuses writes (standby), until 'cairn replicate --cut-over' makes it the primary");
 
     cluster.fences =
         FenceSet.newBuilder()
@@ -441,8 +439,7 @@ final class VerdictTest {
     assertThat(cluster.verdict())
         .startsWith(
             "degraded",
-            "The cluster refuses writes (cut-over), and also reads; its clients must use the new"
-                + " primary");
+            "The cluster refuses writes (cut-over), and also reads; its clients must use the new primary");
   }
 
   @Test

@@ -95,8 +95,7 @@ final class MemberAdmission implements AutoCloseable {
       force();
     } else if (config.forceNewCluster()) {
       log.warn(
-          "--force-new-cluster was already applied and has no effect; remove it. To apply it again,"
-              + " first start this member once without it");
+          "--force-new-cluster was already applied and has no effect; remove it. To apply it again, first start this member once without it");
     } else {
       forced.reset();
     }
@@ -151,10 +150,7 @@ final class MemberAdmission implements AutoCloseable {
     log.atWarn()
         .addKeyValue("cluster", Long.toUnsignedString(membership.clusterId()))
         .log(
-            "forced a new cluster with only this member; changes that it had not received are lost,"
-                + " so watches and standbys fail. A log backup has ended; without a backup"
-                + " schedule, start a new one and take a full backup. Remove --force-new-cluster,"
-                + " and add members with --join");
+            "forced a new cluster with only this member; changes that it had not received are lost, so watches and standbys fail. A log backup has ended; without a backup schedule, start a new one and take a full backup. Remove --force-new-cluster, and add members with --join");
   }
 
   /// Keeps locating the members, and fails the process if it is refused later.

@@ -168,8 +168,7 @@ final class StoreTicker implements AutoCloseable {
               switch (now) {
                 case NORMAL -> "disk space recovered; writes are accepted again";
                 case ALMOST_FULL ->
-                    "disk almost full; writes that add data are rejected, deletes are accepted;"
-                        + " free disk space";
+                    "disk almost full; writes that add data are rejected, deletes are accepted; free disk space";
                 case ALREADY_FULL ->
                     "disk full; client writes and replication are rejected; free disk space";
               });

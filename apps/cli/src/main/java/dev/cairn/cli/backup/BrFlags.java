@@ -27,8 +27,7 @@ final class BrFlags {
       names = "--source-format",
       paramLabel = "FORMAT",
       description =
-          "v1, v1ttl or v2: the API version and TTL setting of the cluster that BR has backed up."
-              + " Only needed if the command asks for it.")
+          "v1, v1ttl or v2: the API version and TTL setting of the cluster that BR has backed up. Only needed if the command asks for it.")
   private @Nullable String format;
 
   @Option(
@@ -56,8 +55,7 @@ final class BrFlags {
       if (storage.read(FullManifest.NAME) != null) {
         requireValid(
             !hasBrOptions,
-            "--crypter.* and --source-format are for BR's backups, but this one is Cairn's; its key"
-                + " goes in --key-file");
+            "--crypter.* and --source-format are for BR's backups, but this one is Cairn's; its key goes in --key-file");
         return false;
       }
       isBr =
@@ -73,8 +71,7 @@ final class BrFlags {
     }
     requireValid(
         !isBr || config.keyFile().isEmpty(),
-        "--key-file is for Cairn's backups, but this one is BR's; its key goes in"
-            + " --crypter.key-file");
+        "--key-file is for Cairn's backups, but this one is BR's; its key goes in --crypter.key-file");
     return isBr;
   }
 

@@ -71,8 +71,7 @@ final class CrypterFlags {
       throw invalid(
           hasKey()
               ? "--crypter.method must be " + name + " for a key of this length"
-              : "a --crypter.method other than plaintext needs --crypter.key-file or"
-                  + " --crypter.key");
+              : "a --crypter.method other than plaintext needs --crypter.key-file or --crypter.key");
     }
     return BrCipher.of(
         CipherInfo.newBuilder()

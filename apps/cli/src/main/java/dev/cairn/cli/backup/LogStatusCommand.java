@@ -31,8 +31,7 @@ import picocli.CommandLine.Option;
     name = "status",
     description = {
       "Shows the task and each store's progress, or with --storage what a log contains.",
-      "Exits with 1 if the task is paused, stalled, failing or failed. With --storage, it reads"
-          + " every file, and exits with 1 if the log has ended or a file is missing or damaged."
+      "Exits with 1 if the task is paused, stalled, failing or failed. With --storage, it reads every file, and exits with 1 if the log has ended or a file is missing or damaged."
     })
 final class LogStatusCommand extends CliCommand {
   @Mixin private final ClusterFlags cluster = new ClusterFlags();

@@ -49,8 +49,7 @@ final class RestoreFlags {
       names = {"--into-prefix", "--prefix"},
       paramLabel = "PREFIX",
       description =
-          "Put this prefix in front of every restored key, to restore beside existing data. \\xHH"
-              + " stands for any byte. In API V2 the prefix follows the keyspace id.")
+          "Put this prefix in front of every restored key, to restore beside existing data. \\xHH stands for any byte. In API V2 the prefix follows the keyspace id.")
   private @Nullable String prefix;
 
   @Option(
@@ -68,15 +67,13 @@ final class RestoreFlags {
   @Option(
       names = "--force-timestamp",
       description =
-          "Advance PD's timestamp past the backup even if that is more than a day ahead. This"
-              + " cannot be undone.")
+          "Advance PD's timestamp past the backup even if that is more than a day ahead. This cannot be undone.")
   private boolean forceTimestamp;
 
   @Option(
       names = "--overwrite",
       description =
-          "When continuing an interrupted restore, discard what clients have written to the target"
-              + " since it began.")
+          "When continuing an interrupted restore, discard what clients have written to the target since it began.")
   private boolean overwrite;
 
   @Option(names = "--json", description = "Print the result as JSON.")

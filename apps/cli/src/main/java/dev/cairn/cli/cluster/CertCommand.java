@@ -89,8 +89,7 @@ public final class CertCommand {
         names = "--days",
         paramLabel = "N",
         description =
-            "Days until it expires. Default: 365, and 3650 for the CA; a renewal keeps a later"
-                + " expiry.")
+            "Days until it expires. Default: 365, and 3650 for the CA; a renewal keeps a later expiry.")
     private @Nullable Integer days;
 
     Duration ofRenewal(String name, Instant expiry) {
@@ -157,8 +156,7 @@ public final class CertCommand {
   @Command(
       name = "renew",
       description =
-          "Gives certificates a new key and a new expiry, and keeps the old certificates in"
-              + " DIR/replaced. The CA keeps its key.")
+          "Gives certificates a new key and a new expiry, and keeps the old certificates in DIR/replaced. The CA keeps its key.")
   static final class Renew extends Base {
     @Mixin private final Validity validity = new Validity();
 
@@ -184,8 +182,7 @@ public final class CertCommand {
   @Command(
       name = "replace-ca",
       description =
-          "Replaces the CA in three phases. After each one, copy the files to all servers and"
-              + " clients. For a topology file, use 'cairn cluster replace-ca'.")
+          "Replaces the CA in three phases. After each one, copy the files to all servers and clients. For a topology file, use 'cairn cluster replace-ca'.")
   static final class ReplaceAuthority extends Base {
     @Parameters(paramLabel = "PHASE", description = ReplaceCaCommand.PHASES)
     private Phase phase = Phase.TRUST;

@@ -68,8 +68,7 @@ abstract class GoalCommand extends TopologyCommand {
 
       if (platform.hasOtherRelease()) {
         note(
-            "warning: a finished upgrade cannot be undone, unless you first run 'cairn ctl"
-                + " format-level hold'");
+            "warning: a finished upgrade cannot be undone, unless you first run 'cairn ctl format-level hold'");
       }
       var changes = new ArrayList<>(goal.changes(planned));
       if (reachesTopology()) {

@@ -41,8 +41,7 @@ final class MaintenanceCommand {
   @Command(
       name = "start",
       description =
-          "Moves the leaders off a host and stops its servers, if the cluster can spare them. They"
-              + " stay stopped after a reboot.")
+          "Moves the leaders off a host and stops its servers, if the cluster can spare them. They stay stopped after a reboot.")
   static final class Start extends HostCommand {
     @Override
     boolean reachesTopology() {

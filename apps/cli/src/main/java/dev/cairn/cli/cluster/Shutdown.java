@@ -23,8 +23,7 @@ record Shutdown(SshPlatform platform, Controller controller, Observation seen) {
     var foreign = listening(seen.missing());
     if (!foreign.isEmpty()) {
       throw TopologyCommand.failure(
-          "these servers answer, but are not installed where the topology says, so nothing was"
-              + " stopped; check 'directory': "
+          "these servers answer, but are not installed where the topology says, so nothing was stopped; check 'directory': "
               + foreign);
     }
   }

@@ -64,8 +64,7 @@ final class AbortCtl extends CtlSubcommand {
     }
     return hasSeenPrimary
         ? "is aborted; none of its writes took effect"
-        : "has lost the locks that were found, but its primary lock was not among them; it is"
-            + " aborted unless its client had already given them up";
+        : "has lost the locks that were found, but its primary lock was not among them; it is aborted unless its client had already given them up";
   }
 
   /// A pessimistic lock on another key may name a primary key that its client no longer uses.

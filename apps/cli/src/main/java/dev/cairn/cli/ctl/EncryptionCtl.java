@@ -78,8 +78,7 @@ final class EncryptionCtl extends CtlSubcommand {
       note(
           "warning: "
               + server
-              + " does not report which key of its alias it uses; upgrade it before you disable a"
-              + " key in KMS");
+              + " does not report which key of its alias it uses; upgrade it before you disable a key in KMS");
     }
     for (var key : status.keys()) {
       table.row(

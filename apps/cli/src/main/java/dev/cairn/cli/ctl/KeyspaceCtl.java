@@ -65,8 +65,7 @@ final class KeyspaceCtl extends CtlSubcommand {
         names = "--id",
         paramLabel = "ID",
         description =
-            "The id that the keyspace has in another cluster or in a backup. It gets any keys and"
-                + " roles that have this id. Default: the next id.")
+            "The id that the keyspace has in another cluster or in a backup. It gets any keys and roles that have this id. Default: the next id.")
     private @Nullable Integer id;
 
     @Override

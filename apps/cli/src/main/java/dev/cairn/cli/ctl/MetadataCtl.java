@@ -60,8 +60,7 @@ final class MetadataCtl extends CommandGroup {
       if (!key.isGiven() && !allowsPlaintext && isEncrypted()) {
         throw new CairnException(
             ErrorCode.REQUEST_FAILED,
-            "PD's data is encrypted, but the file would not be; add --key-file, or"
-                + " --allow-plaintext");
+            "PD's data is encrypted, but the file would not be; add --key-file, or --allow-plaintext");
       }
       RecoveryApi.SavedMetadata reply;
       try (var pd = new RecoveryClient(cluster.pd(), cluster.tls(), cluster.timeout())) {

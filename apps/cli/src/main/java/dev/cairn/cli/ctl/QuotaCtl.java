@@ -20,9 +20,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Shows the rate limits that the stores enforce, and their use.",
       "",
-      "A quota applies to a client certificate, a keyspace or a function, across all stores. One"
-          + " request unit (RU) pays for 8 reads, 64 KiB read, 3 ms of a query or a function, one"
-          + " write or 1 KiB written.",
+      "A quota applies to a client certificate, a keyspace or a function, across all stores. One request unit (RU) pays for 8 reads, 64 KiB read, 3 ms of a query or a function, one write or 1 KiB written.",
       ""
     },
     footer = {

@@ -48,8 +48,7 @@ record RevocationTarget(String key, String name, boolean isForClients) {
           ErrorCode.CONFIG_INVALID,
           file
               + (leaves.isEmpty()
-                  ? " is a CA, which cannot be revoked; replace it, and remove it from every CA"
-                      + " file"
+                  ? " is a CA, which cannot be revoked; replace it, and remove it from every CA file"
                   : " has several certificates; revoke one at a time"));
     }
     var leaf = leaves.getFirst();

@@ -27,13 +27,11 @@ import picocli.CommandLine.Parameters;
     description = "Makes a cluster refuse a certificate's key, and closes its connections.",
     footer = {
       "",
-      "This cannot be undone. It succeeds only if every server has confirmed, and is safe to"
-          + " repeat."
+      "This cannot be undone. It succeeds only if every server has confirmed, and is safe to repeat."
     })
 public final class RevokeCommand extends CliCommand {
   private static final String HOW_TO_REPLACE =
-      "Replace it first: 'cairn cert renew NAME' makes a new key, and 'cairn cluster apply' or a"
-          + " copy of the files gives it to a server. Then revoke the old file in ";
+      "Replace it first: 'cairn cert renew NAME' makes a new key, and 'cairn cluster apply' or a copy of the files gives it to a server. Then revoke the old file in ";
 
   @Mixin private final ClusterFlags cluster = new ClusterFlags();
 

@@ -89,8 +89,7 @@ final class SplitCtl extends CtlSubcommand {
   @Option(
       names = "--repair",
       description =
-          "Split on both sides of every bound that transactional clients cannot decode, so that"
-              + " they can use the keys around it.")
+          "Split on both sides of every bound that transactional clients cannot decode, so that they can use the keys around it.")
   private boolean repair;
 
   @Override

@@ -21,12 +21,9 @@ import picocli.CommandLine.Command;
 @Command(
     name = "status",
     description = {
-      "Shows the cluster's health, as the dashboard judges it. Exits with 1 unless it is healthy. A"
-          + " standby is 'fenced' at best.",
+      "Shows the cluster's health, as the dashboard judges it. Exits with 1 unless it is healthy. A standby is 'fenced' at best.",
       "",
-      "It also shows the age of the last scheduled backup, and whether the cluster would survive"
-          + " the loss of any one store, PD member, host or zone. A loss that it would not survive"
-          + " does not change the exit code.",
+      "It also shows the age of the last scheduled backup, and whether the cluster would survive the loss of any one store, PD member, host or zone. A loss that it would not survive does not change the exit code.",
       ""
     })
 public final class StatusCommand extends CtlSubcommand {

@@ -229,8 +229,7 @@ final class StoreSubcommands {
         arity = "0..1",
         paramLabel = "STORE|all|KEY=VALUE",
         description =
-            "One store by ID or name, all current and future stores, or the stores that have this"
-                + " label now.")
+            "One store by ID or name, all current and future stores, or the stores that have this label now.")
     private @Nullable String selector;
 
     @Parameters(

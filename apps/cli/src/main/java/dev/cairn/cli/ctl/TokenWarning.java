@@ -9,8 +9,7 @@ import dev.cairn.rpc.placement.AccessTokens;
 /// an admin's key can forge a token's creator.
 public final class TokenWarning {
   private static final String WARNING =
-      "warning: tokens of the HTTP API stay valid, also those that a leaked key has created; run"
-          + " 'cairn token revoke ID' for each one that you do not know";
+      "warning: tokens of the HTTP API stay valid, also those that a leaked key has created; run 'cairn token revoke ID' for each one that you do not know";
 
   /// For a command that cannot read the tokens.
   public static final String WITHOUT_LIST = WARNING + " in 'cairn token list'";

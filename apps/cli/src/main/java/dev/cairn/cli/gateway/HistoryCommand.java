@@ -46,8 +46,7 @@ final class HistoryCommand extends CliCommand {
       paramLabel = "TIME",
       converter = TimeConverter.class,
       description =
-          "Start, inclusive: 2026-03-01T14:30:00Z, or an age such as 15m. Default: the first"
-              + " value.")
+          "Start, inclusive: 2026-03-01T14:30:00Z, or an age such as 15m. Default: the first value.")
   private Time from = _ -> Instant.EPOCH;
 
   @Option(

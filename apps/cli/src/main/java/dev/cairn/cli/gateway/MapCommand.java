@@ -37,8 +37,7 @@ import picocli.CommandLine.ParentCommand;
 @Command(
     name = "map",
     description =
-        "Shows what the mapping makes of one MQTT message. Needs no cluster or broker. Exits with 1"
-            + " if the message would not be wholly stored.")
+        "Shows what the mapping makes of one MQTT message. Needs no cluster or broker. Exits with 1 if the message would not be wholly stored.")
 final class MapCommand extends CliCommand {
   /// Enough for the largest `mqtt.max-payload` in hex.
   private static final int INPUT_BYTES_MAX = 4 << 20;

@@ -25,8 +25,7 @@ import picocli.CommandLine.Option;
     name = "http",
     sortOptions = false,
     description =
-        "Serves the HTTP/JSON API. With a certificate of the role proxy it uses TLS and"
-            + " authenticates its callers; otherwise it listens only on loopback.")
+        "Serves the HTTP/JSON API. With a certificate of the role proxy it uses TLS and authenticates its callers; otherwise it listens only on loopback.")
 @SuppressWarnings("FieldCanBeFinal") // picocli sets them
 public final class HttpCommand extends CliCommand {
   private static final PlaintextCheck STATUS_CHECK =
@@ -44,8 +43,7 @@ public final class HttpCommand extends CliCommand {
       names = "--status-addr",
       paramLabel = "HOST:PORT",
       description =
-          "Address for /ready, /livez and /metrics. With it, the server waits for the cluster at"
-              + " its start. Default: none.")
+          "Address for /ready, /livez and /metrics. With it, the server waits for the cluster at its start. Default: none.")
   private @Nullable String statusAddress;
 
   @Option(

@@ -137,8 +137,7 @@ public final class TokenCommand extends CommandGroup {
   @Command(
       name = "enable",
       description =
-          "Enables a token that a recovery of PD has disabled, and waits 5 s until every HTTP"
-              + " server accepts it.")
+          "Enables a token that a recovery of PD has disabled, and waits 5 s until every HTTP server accepts it.")
   static final class Enable extends CliCommand {
     @Mixin private final ClusterFlags flags = new ClusterFlags();
 

@@ -73,15 +73,13 @@ public final class PlaygroundCommand extends CliCommand {
       names = "--host",
       paramLabel = "HOST",
       description =
-          "Address to listen on. With 0.0.0.0, as in a container, the servers still advertise"
-              + " 127.0.0.1. Default: 127.0.0.1.")
+          "Address to listen on. With 0.0.0.0, as in a container, the servers still advertise 127.0.0.1. Default: 127.0.0.1.")
   private String host = "127.0.0.1";
 
   @Option(
       names = "--allow-plaintext",
       description =
-          "Allow a --host other than loopback. Anyone who can reach it can use and destroy all"
-              + " data.")
+          "Allow a --host other than loopback. Anyone who can reach it can use and destroy all data.")
   private boolean allowPlaintext;
 
   @Option(

@@ -115,8 +115,7 @@ record PlaygroundConfig(
         && (!pd.security().certPath().isEmpty() || configs.getFirst().security().tls().isOn())) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
-          "the playground does not support TLS: remove the certificates from --pd.config and"
-              + " --kv.config, or use 'cairn cluster deploy'");
+          "the playground does not support TLS: remove the certificates from --pd.config and --kv.config, or use 'cairn cluster deploy'");
     }
     PdConfigCheck.checkAgreement(pd);
     ListenAddresses.check(pd, PLAINTEXT_CHECK);

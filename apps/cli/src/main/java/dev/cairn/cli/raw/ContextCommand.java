@@ -19,8 +19,7 @@ import picocli.CommandLine.Option;
     description = {
       "Saves PD's addresses and the TLS files for commands without --pd, or shows them.",
       "",
-      "They are kept in ~/.config/cairn/context, or in the file that CAIRN_CONTEXT names. Servers,"
-          + " drill, bench pd, replicate and pd-recover ignore them.",
+      "They are kept in ~/.config/cairn/context, or in the file that CAIRN_CONTEXT names. Servers, drill, bench pd, replicate and pd-recover ignore them.",
       ""
     })
 public final class ContextCommand extends CliCommand {

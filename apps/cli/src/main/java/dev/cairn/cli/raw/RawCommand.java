@@ -97,8 +97,7 @@ public final class RawCommand extends CommandGroup {
         paramLabel = "TIME",
         converter = SecondsConverter.class,
         description =
-            "Expire the key after this many seconds, or a time such as 30m. Needs"
-                + " storage.enable-ttl. Default: 0, never.")
+            "Expire the key after this many seconds, or a time such as 30m. Needs storage.enable-ttl. Default: 0, never.")
     private Duration ttl = Duration.ZERO;
 
     @Override

@@ -41,8 +41,7 @@ import picocli.CommandLine.Option;
       "",
       "The first of three members, which tolerate one failure (start the others likewise):",
       "  cairn pd --config pd.toml --name pd1 \\",
-      "    --client-urls https://10.0.1.1:2379 --peer-urls https://10.0.1.1:2380 --initial-cluster"
-          + " \\",
+      "    --client-urls https://10.0.1.1:2379 --peer-urls https://10.0.1.1:2380 --initial-cluster \\",
       "    pd1=https://10.0.1.1:2380,pd2=https://10.0.1.2:2380,pd3=https://10.0.1.3:2380",
       "",
       "A new member of a running cluster; it votes once it has caught up. List members with",

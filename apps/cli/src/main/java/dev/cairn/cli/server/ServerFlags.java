@@ -27,8 +27,7 @@ public final class ServerFlags {
       names = {"--config", "-C"},
       paramLabel = "FILE",
       description =
-          "TOML configuration file. Flags override it. Stores and PD also read the files of TiKV"
-              + " and its PD.")
+          "TOML configuration file. Flags override it. Stores and PD also read the files of TiKV and its PD.")
   private @Nullable Path config;
 
   @Option(

@@ -59,8 +59,7 @@ public final class ImportCommand extends CliCommand {
   @Option(
       names = "--ingest",
       description =
-          "Ingest transactional keys as files, as is done for raw keys. Faster, but it bypasses"
-              + " transactions, so no client may use these keys meanwhile.")
+          "Ingest transactional keys as files, as is done for raw keys. Faster, but it bypasses transactions, so no client may use these keys meanwhile.")
   private boolean ingest;
 
   @Override
@@ -91,8 +90,7 @@ public final class ImportCommand extends CliCommand {
     var ingester = mode == DataMode.RAW || ingest ? PairIngester.open(connection, ingest) : null;
     if (ingester == null && ingest) {
       note(
-          "warning: using ordinary writes; --ingest needs Cairn at format level 3, and the admin"
-              + " role");
+          "warning: using ordinary writes; --ingest needs Cairn at format level 3, and the admin role");
     }
     return ingester == null
         ? Optional.empty()

@@ -17,8 +17,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "demo",
     description =
-        "Shows each step of a transfer between two accounts, and a write conflict. It writes the"
-            + " keys demo/alice and demo/bob.")
+        "Shows each step of a transfer between two accounts, and a write conflict. It writes the keys demo/alice and demo/bob.")
 final class DemoCommand extends CliCommand {
   private static final ByteString ALICE = ByteString.copyFromUtf8("demo/alice");
   private static final ByteString BOB = ByteString.copyFromUtf8("demo/bob");

@@ -66,8 +66,7 @@ final class ConfigurationPageTest {
     }
     assertThat(ConfigTable.read(PAGE))
         .withFailMessage(
-            "docs/reference/configuration.md is out of date: run this test with -D%s=true to"
-                + " rewrite it",
+            "docs/reference/configuration.md is out of date: run this test with -D%s=true to rewrite it",
             UPDATE_PROPERTY)
         .isEqualTo(page);
   }

@@ -175,8 +175,7 @@ final class UpstreamConfigTest {
   void aWildcardStatusAddressNeedsNoAdvertisedOne() {
     var result =
         cairn(
-            "store --addr 0.0.0.0:20160 --advertise-addr kv-0:20160 --status-addr 0.0.0.0:20180"
-                + " --set security.allow-plaintext=true --config-check");
+            "store --addr 0.0.0.0:20160 --advertise-addr kv-0:20160 --status-addr 0.0.0.0:20180 --set security.allow-plaintext=true --config-check");
     assertThat(result.code()).isEqualTo(Exit.OK);
   }
 

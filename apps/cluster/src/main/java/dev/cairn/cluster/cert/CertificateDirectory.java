@@ -270,8 +270,7 @@ public record CertificateDirectory(Path path) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
           path
-              + " has ca.key without ca.pem; restore ca.pem, or delete ca.key if it was never"
-              + " used");
+              + " has ca.key without ca.pem; restore ca.pem, or delete ca.key if it was never used");
     }
     if (has(name)) {
       throw new CairnException(

@@ -118,8 +118,7 @@ public record PrometheusFiles(Topology topology, Path directory, String source) 
     if (topology.certificates() != null) {
       text.append("    scheme: https\n");
       text.append(
-          "    tls_config: {ca_file: ca.pem, cert_file: prometheus.pem, key_file:"
-              + " prometheus.key}\n");
+          "    tls_config: {ca_file: ca.pem, cert_file: prometheus.pem, key_file: prometheus.key}\n");
     }
     text.append("    static_configs:\n");
     topology.servers().stream()

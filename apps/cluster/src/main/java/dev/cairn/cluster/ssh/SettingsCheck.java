@@ -80,8 +80,7 @@ final class SettingsCheck {
       return List.of(
           Problem.warning(
               file.locate("release"),
-              "the release does not run on this machine, so each server's settings are checked only"
-                  + " before its start: "
+              "the release does not run on this machine, so each server's settings are checked only before its start: "
                   + HostText.line(ErrorLine.of(e))));
     }
   }

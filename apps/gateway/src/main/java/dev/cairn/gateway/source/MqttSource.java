@@ -201,8 +201,7 @@ public final class MqttSource implements Connection {
       log.atWarn()
           .addKeyValue("seconds", expirySeconds)
           .log(
-              "the broker limits the session's life; after a longer absence, its messages are"
-                  + " lost");
+              "the broker limits the session's life; after a longer absence, its messages are lost");
     }
   }
 

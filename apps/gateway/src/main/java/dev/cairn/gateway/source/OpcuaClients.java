@@ -105,8 +105,7 @@ final class OpcuaClients {
             .orElseThrow(() ->
                 new CairnException(
                     ErrorCode.CONFIG_INVALID,
-                    "opcua.tls.cert-path needs an RSA certificate with a URI among its subject"
-                        + " alternative names"));
+                    "opcua.tls.cert-path needs an RSA certificate with a URI among its subject alternative names"));
     var trusted = new MemoryTrustListManager();
     trusted.setTrustedCertificates(files.authorities());
     var checks =

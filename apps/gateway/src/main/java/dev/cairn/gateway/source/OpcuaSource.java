@@ -298,15 +298,13 @@ public final class OpcuaSource implements Connection {
             .addKeyValue("publishing_ms", interval)
             .addKeyValue("lifetime_ms", lifetime)
             .log(
-                "the OPC UA server grants slower publishing or a shorter lifetime than requested;"
-                    + " raise its limits to avoid missing changes");
+                "the OPC UA server grants slower publishing or a shorter lifetime than requested; raise its limits to avoid missing changes");
       }
     } catch (ExecutionException e) {
       log.atWarn()
           .addKeyValue("status", OpcuaSession.refusal(e))
           .log(
-              "the OPC UA server refuses to change the publishing interval; short queues may"
-                  + " overflow");
+              "the OPC UA server refuses to change the publishing interval; short queues may overflow");
     }
   }
 
@@ -321,8 +319,7 @@ public final class OpcuaSource implements Connection {
     if (isFollowing && !Uninterruptibles.awaitUninterruptibly(stopped, STOP_TIMEOUT)) {
       log.atWarn()
           .log(
-              "stopping before the OPC UA server's queues are read; the next start continues the"
-                  + " subscription or counts a loss");
+              "stopping before the OPC UA server's queues are read; the next start continues the subscription or counts a loss");
     }
   }
 

@@ -48,8 +48,7 @@ public final class PdWorkload implements AutoCloseable {
     if (!PdClient.await(cluster.pd().bootstrap(regions.store(1), regions.bootstrapRegion()))) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,
-          "this PD already has a cluster, which simulated stores would damage; start a new PD"
-              + " without stores");
+          "this PD already has a cluster, which simulated stores would damage; start a new PD without stores");
     }
     var known = stores.stream().map(FakeStore::join).toList();
     every(

@@ -56,8 +56,7 @@ record Claim(FenceSlot slot, Fence fence, String unconfirmed) {
   private static void requireReplaceable(Fence seen, FenceNote note, FenceSlot slot) {
     if (seen.isUnderClusterFence()) {
       throw new RejectedException(
-          "the whole cluster of --to has a write fence; if it is a standby, run the command without"
-              + " --keyspace",
+          "the whole cluster of --to has a write fence; if it is a standby, run the command without --keyspace",
           null);
     }
     if (seen.has(WriteFence.Reason.CUT_OVER) && note.phase() != FenceNote.Phase.CHOSEN_BY_FORCE) {
@@ -131,8 +130,7 @@ record Claim(FenceSlot slot, Fence fence, String unconfirmed) {
 
   static RejectedException lost() {
     return new RejectedException(
-        "another command has taken over the standby, as a replicator does when this one stops"
-            + " writing",
+        "another command has taken over the standby, as a replicator does when this one stops writing",
         null);
   }
 
@@ -140,8 +138,7 @@ record Claim(FenceSlot slot, Fence fence, String unconfirmed) {
   Optional<String> caveat() {
     if (!isFenced()) {
       return Optional.of(
-          "the standby accepts other writers, and raw keys are not copied, since it cannot be"
-              + " fenced: "
+          "the standby accepts other writers, and raw keys are not copied, since it cannot be fenced: "
               + fence.unavailable());
     }
     return unconfirmed.isEmpty()

@@ -184,8 +184,7 @@ public final class ForcedCutOver {
       }
     } catch (UnavailableException | RejectedException e) {
       promotion.warn(
-          "the old primary may get a later commit, which a watch lists only once its fence is"
-              + " removed: "
+          "the old primary may get a later commit, which a watch lists only once its fence is removed: "
               + ErrorLine.of(e));
     }
     return old.timestamp() + PrimaryStop.COMMIT_LEAD;
@@ -239,9 +238,7 @@ public final class ForcedCutOver {
             + ". If it returns, save its raw keys with 'cairn export --raw'");
     if (last.gap() == null) {
       warnings.add(
-          "the primary's GC stays held until --gc-ttl has passed. To end the hold, run on the"
-              + " primary, with --keyspace for a keyspace that has its own GC: cairn ctl gc"
-              + " remove-barrier "
+          "the primary's GC stays held until --gc-ttl has passed. To end the hold, run on the primary, with --keyspace for a keyspace that has its own GC: cairn ctl gc remove-barrier "
               + new Standby(standby.client(keyspace)).gcHoldId());
     }
     return warnings;

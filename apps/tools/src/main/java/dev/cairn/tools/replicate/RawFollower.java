@@ -47,8 +47,7 @@ final class RawFollower {
       followed =
           followed.omitting(
               List.of(
-                  "request ids of function calls are not copied; upgrade the standby, and start the"
-                      + " replicator again: "
+                  "request ids of function calls are not copied; upgrade the standby, and start the replicator again: "
                       + standby.receiptRefusal()));
     }
     return refusal.isEmpty()

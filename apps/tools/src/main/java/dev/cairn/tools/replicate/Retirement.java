@@ -30,8 +30,7 @@ record Retirement(Replication replication) {
     }
     if (!seen.names(standby.identity()) || seen.isChosen()) {
       throw new RejectedException(
-          "the primary has lost the write fence of this cut-over, so it may have later writes;"
-              + " --force leaves those out",
+          "the primary has lost the write fence of this cut-over, so it may have later writes; --force leaves those out",
           null);
     }
     boolean isReversed = seen.has(WriteFence.Reason.STANDBY);
@@ -48,8 +47,7 @@ record Retirement(Replication replication) {
     releaseGc();
     if (isReversed) {
       warnings.accept(
-          "start a replicator in the other direction. The new primary's GC is held for it until"
-              + " --gc-ttl has passed");
+          "start a replicator in the other direction. The new primary's GC is held for it until --gc-ttl has passed");
       return "the old primary is a standby of the new one";
     }
     warnings.accept(confirmFence(replication.primary()));

@@ -122,9 +122,7 @@ public final class Site implements AutoCloseable {
       var message = String.valueOf(e.getMessage());
       if (message.toLowerCase(Locale.ROOT).contains("v1ttl")) {
         throw new RejectedException(
-            "cannot replicate from or to stores with API V1 and TTL: they have no transactions,"
-                + " which a standby needs for its progress. Move the keys to a cluster with API V2,"
-                + " with 'cairn export' and 'cairn import'",
+            "cannot replicate from or to stores with API V1 and TTL: they have no transactions, which a standby needs for its progress. Move the keys to a cluster with API V2, with 'cairn export' and 'cairn import'",
             e);
       }
       if (message.contains(TikvErrorTexts.API_V1_KEYS)) {

@@ -158,8 +158,7 @@ record Standby(CairnClient client) {
       throw new RejectedException(
           "the standby "
               + e.getMessage()
-              + ". Its storage.max-key-size and raftstore.raft-entry-max-size must allow what the"
-              + " primary accepts; run the command again to resume",
+              + ". Its storage.max-key-size and raftstore.raft-entry-max-size must allow what the primary accepts; run the command again to resume",
           e);
     }
   }

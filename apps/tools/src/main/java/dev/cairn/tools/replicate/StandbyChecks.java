@@ -32,8 +32,7 @@ final class StandbyChecks {
   static void requireSameScope(Site standby, Fence fence) {
     if (standby.hasAllKeyspaces() && !fence.isSet()) {
       throw new RejectedException(
-          "the cluster of --to is no standby as a whole; name a --keyspace, or first run a"
-              + " replicator without one",
+          "the cluster of --to is no standby as a whole; name a --keyspace, or first run a replicator without one",
           null);
     }
   }
@@ -50,8 +49,7 @@ final class StandbyChecks {
     }
     if (primary.fence().read().names(replication.standby().identity())) {
       throw new RejectedException(
-          "the cluster of --to was cut over from this primary, and a new standby must be empty and"
-              + " unused",
+          "the cluster of --to was cut over from this primary, and a new standby must be empty and unused",
           null);
     }
     var standby = replication.standby();

@@ -8,8 +8,7 @@ import java.util.Optional;
 /// What an operator is told about a standby. It uses no clock but the standby's timestamps.
 final class StandbyStatus {
   static final String KEEP_ADVICE =
-      "replicate to a new, empty cluster or keyspace. Do not empty this standby before you have"
-          + " saved it with 'cairn export': if the primary has lost data, it has the only copy";
+      "replicate to a new, empty cluster or keyspace. Do not empty this standby before you have saved it with 'cairn export': if the primary has lost data, it has the only copy";
 
   /// A replicator writes about once a second, even while it waits.
   static final long SILENCE_MILLIS_MAX = 10_000;

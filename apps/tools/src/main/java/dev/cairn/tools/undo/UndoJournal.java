@@ -68,8 +68,7 @@ public final class UndoJournal {
     if (!fields.matches()) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,
-          "PD has an unreadable record of an unfinished undo of this range; remove it with"
-              + " --abort");
+          "PD has an unreadable record of an unfinished undo of this range; remove it with --abort");
     }
     var times = Objects.requireNonNullElse(fields.group("times2"), fields.group("times1"));
     var numbers = Splitter.on(' ').splitToStream(times).map(Long::valueOf).toList();

@@ -69,8 +69,7 @@ public final class FeedReader {
         new RangeFeed.Keys(
             context.codec(),
             isOwnCheckpoint,
-            "a transaction holds a lock in the range, an import or a range deletion is running in"
-                + " it, or the stores cannot reach PD",
+            "a transaction holds a lock in the range, an import or a range deletion is running in it, or the stores cannot reach PD",
             (gap, target) ->
                 new TxnSpan(gap, target, sorter, ts -> skippedTs = Math.max(skippedTs, ts)));
     return new RangeFeed(context, transport, keys, range, start);
@@ -162,8 +161,7 @@ public final class FeedReader {
     }
     if (failure != null) {
       log.warn(
-          "a watch cannot write temporary files, so it reads its backlog in several passes: {};"
-              + " make room in java.io.tmpdir, or enlarge its buffer",
+          "a watch cannot write temporary files, so it reads its backlog in several passes: {}; make room in java.io.tmpdir, or enlarge its buffer",
           failure.toString());
     }
     feed.cancel();

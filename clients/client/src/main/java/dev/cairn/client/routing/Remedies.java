@@ -5,8 +5,7 @@ import dev.cairn.base.format.TikvErrorTexts;
 /// Adds what to do to the stores' errors about TTL and API versions, which have TiKV's wording.
 public final class Remedies {
   private static final String USE_V2 =
-      "a new cluster with API V2 (cairn playground --api-version 2, or storage.api-version = 2 and"
-          + " storage.enable-ttl = true)";
+      "a new cluster with API V2 (cairn playground --api-version 2, or storage.api-version = 2 and storage.enable-ttl = true)";
 
   private Remedies() {}
 
@@ -19,8 +18,7 @@ public final class Remedies {
     if ((isMismatch && error.contains("storage: V2"))
         || error.contains(TikvErrorTexts.API_V1_KEYS)) {
       return error
-          + "; the stores use API V2, so name a keyspace: keyspace(\"DEFAULT\") or --keyspace"
-          + " DEFAULT";
+          + "; the stores use API V2, so name a keyspace: keyspace(\"DEFAULT\") or --keyspace DEFAULT";
     }
     if (!isMismatch) {
       return error;

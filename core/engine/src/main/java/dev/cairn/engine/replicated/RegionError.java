@@ -149,8 +149,7 @@ public sealed interface RegionError {
   record OpenReverseScan(long region) implements RegionError {
     @Override
     public String message() {
-      return "a reverse scan without an upper bound must begin in the last region, but the client"
-          + " sent it to region "
+      return "a reverse scan without an upper bound must begin in the last region, but the client sent it to region "
           + region
           + "; give the scan an upper bound";
     }

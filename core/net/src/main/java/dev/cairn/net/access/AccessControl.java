@@ -94,8 +94,7 @@ public final class AccessControl implements AutoCloseable {
     if (!rolesPath.isEmpty() && !isMutual) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
-          "security.roles-path requires mutual TLS: set the paths of a CA certificate, a"
-              + " certificate and a key");
+          "security.roles-path requires mutual TLS: set the paths of a CA certificate, a certificate and a key");
     }
     if (rolesPath.isEmpty() && !auditLogPath.isEmpty()) {
       throw new CairnException(

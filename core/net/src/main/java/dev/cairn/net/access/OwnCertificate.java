@@ -86,8 +86,7 @@ public record OwnCertificate(Tls tls, List<String> hosts) {
       }
       if (tls.isMutual() && !usages.contains(CLIENT_AUTH)) {
         problems.add(
-            "lacks the extended key usage clientAuth, which a server needs to connect to the"
-                + " others");
+            "lacks the extended key usage clientAuth, which a server needs to connect to the others");
       }
     }
     return problems;

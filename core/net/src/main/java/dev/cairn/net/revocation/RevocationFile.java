@@ -33,8 +33,7 @@ record RevocationFile(LineFile file) {
     throw new CairnException(
         ErrorCode.FILE_CORRUPT,
         file.path()
-            + " does not match its checksum; copy it from another server, or delete it so that this"
-            + " server gets the revoked keys from PD");
+            + " does not match its checksum; copy it from another server, or delete it so that this server gets the revoked keys from PD");
   }
 
   void write(RevokedKeys keys) throws IOException {

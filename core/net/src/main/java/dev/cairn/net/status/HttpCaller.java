@@ -64,7 +64,6 @@ public record HttpCaller(
     return StatusReply.text(
         403,
         path
-            + " requires a client certificate ([security] ca-path, cert-allowed-cn) or, without"
-            + " mutual TLS, a caller on the same machine; proxies and web pages are rejected\n");
+            + " requires a client certificate ([security] ca-path, cert-allowed-cn) or, without mutual TLS, a caller on the same machine; proxies and web pages are rejected\n");
   }
 }

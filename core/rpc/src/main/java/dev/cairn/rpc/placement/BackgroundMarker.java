@@ -43,8 +43,7 @@ public final class BackgroundMarker implements AutoCloseable {
           .addKeyValue("format_level", required)
           .addKeyValue("reason", e.getMessage())
           .log(
-              "cannot mark the data directory; the format level stays inactive until a retry"
-                  + " succeeds");
+              "cannot mark the data directory; the format level stays inactive until a retry succeeds");
     }
   }
 

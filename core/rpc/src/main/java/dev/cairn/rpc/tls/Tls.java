@@ -167,10 +167,8 @@ public final class Tls implements AutoCloseable {
         .addKeyValue("file", config.certPath())
         .log(
             expired
-                ? "TLS certificate has expired and peers will reject new connections; replace the"
-                    + " certificate file"
-                : "TLS certificate expires soon; replace the certificate file, no restart is"
-                    + " needed");
+                ? "TLS certificate has expired and peers will reject new connections; replace the certificate file"
+                : "TLS certificate expires soon; replace the certificate file, no restart is needed");
     return true;
   }
 
@@ -205,8 +203,7 @@ public final class Tls implements AutoCloseable {
         log.atWarn()
             .addKeyValue("reason", failure.getMessage())
             .log(
-                "cannot reload TLS certificates; the previous ones stay in use until the files are"
-                    + " fixed");
+                "cannot reload TLS certificates; the previous ones stay in use until the files are fixed");
       }
       reloadFailing = true;
     }

@@ -41,8 +41,7 @@ public record TlsConfig(
     if (caPath.isEmpty() && !certAllowedCn.isEmpty()) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
-          "cert-allowed-cn requires the path of a CA certificate; without it, clients are not"
-              + " authenticated");
+          "cert-allowed-cn requires the path of a CA certificate; without it, clients are not authenticated");
     }
     return this;
   }

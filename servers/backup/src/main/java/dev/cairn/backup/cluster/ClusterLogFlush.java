@@ -44,8 +44,7 @@ public final class ClusterLogFlush {
     /// Why an incomplete flush has not reached its target.
     public String cause() {
       return problems.isEmpty()
-          ? "all stores flushed, so an open transaction, a running scan or a Region without a"
-              + " leader holds the checkpoint"
+          ? "all stores flushed, so an open transaction, a running scan or a Region without a leader holds the checkpoint"
           : String.join("; ", problems);
     }
   }

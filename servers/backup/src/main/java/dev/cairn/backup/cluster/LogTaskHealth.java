@@ -99,8 +99,7 @@ public record LogTaskHealth(
     long lag = Timestamps.physicalMillis(now) - Timestamps.physicalMillis(task.getCheckpoint());
     if (problems.isEmpty() && LogTaskState.isLagging(task, lag)) {
       problems.add(
-          "the checkpoint is overdue; an open transaction, a running scan or a Region without a"
-              + " leader holds it");
+          "the checkpoint is overdue; an open transaction, a running scan or a Region without a leader holds it");
     }
     boolean isStalled = state.equals(LogTaskState.RUNNING) && !problems.isEmpty();
     return new LogTaskHealth(

@@ -124,8 +124,7 @@ public final class LogTaskStarter {
             default ->
                 throw new CairnException(
                     ErrorCode.REQUEST_FAILED,
-                    "the stores use an unknown API version; use the cairn command of their"
-                        + " release");
+                    "the stores use an unknown API version; use the cairn command of their release");
           };
         }
       }
@@ -169,8 +168,7 @@ public final class LogTaskStarter {
       throw new CairnException(
           e.code(),
           e.getMessage()
-              + "; the task was created, but its stores are not confirmed to write; see `cairn log"
-              + " status`",
+              + "; the task was created, but its stores are not confirmed to write; see `cairn log status`",
           e);
     }
     var failure = "the log backup was not started: " + stores.problem();

@@ -95,8 +95,7 @@ record RestoreFinisher(ClusterConnection cluster, PdRetries retries, Consumer<St
     });
     if (!obstacles.isEmpty()) {
       warn(
-          "until the GC safe point passes the restore, a read or flashback from before it may find"
-              + " no data instead of failing, because of "
+          "until the GC safe point passes the restore, a read or flashback from before it may find no data instead of failing, because of "
               + shortList(obstacles));
     }
   }

@@ -295,8 +295,7 @@ public final class RestoreJob {
       check.requireNoOtherChanges(checksum(ranges, liveAt), expected, liveAt);
       if (check.mayMissRawDeletions()) {
         warnings.add(
-            "the earlier run had loaded only some raw keys of a part; if a client has deleted one"
-                + " of them since, it is restored again");
+            "the earlier run had loaded only some raw keys of a part; if a client has deleted one of them since, it is restored again");
       }
     }
 
@@ -417,8 +416,7 @@ public final class RestoreJob {
     return new CairnException(
         ErrorCode.REQUEST_FAILED,
         reason
-            + "; the restore is unfinished: repeat the command to continue, or give it up with"
-            + " 'cairn restore abort'",
+            + "; the restore is unfinished: repeat the command to continue, or give it up with 'cairn restore abort'",
         cause);
   }
 
@@ -472,8 +470,7 @@ public final class RestoreJob {
         options.isWhole()
             ? "restore into a new cluster, or beside the existing data with --into-prefix"
             : options.prefix().isEmpty()
-                ? "restore beside the existing keys with --into-prefix, or change them with 'cairn"
-                    + " undo'"
+                ? "restore beside the existing keys with --into-prefix, or change them with 'cairn undo'"
                 : "choose an --into-prefix that no key starts with";
     ranges.forEach(range -> target.requireEmpty(range, nowSeconds.getAsLong(), advice));
   }

@@ -54,8 +54,7 @@ record RestoreJournal(PdClient pd, PdRetries retries) {
     } catch (IOException e) {
       throw new CairnException(
           ErrorCode.REQUEST_FAILED,
-          "PD has an unreadable record of an unfinished restore; remove it with 'cairn restore"
-              + " abort'",
+          "PD has an unreadable record of an unfinished restore; remove it with 'cairn restore abort'",
           e);
     }
   }

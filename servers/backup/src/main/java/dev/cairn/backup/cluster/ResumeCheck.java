@@ -118,7 +118,6 @@ final class ResumeCheck {
         ErrorCode.REQUEST_FAILED,
         "clients have written to the target since the restore began: "
             + evidence
-            + "; nothing was changed. Add --overwrite to discard such writes and continue, or give"
-            + " the restore up with 'cairn restore abort'");
+            + "; nothing was changed. Add --overwrite to discard such writes and continue, or give the restore up with 'cairn restore abort'");
   }
 }

@@ -39,8 +39,7 @@ final class SqlFunctionsPageTest {
     }
     assertThat(Files.readString(PAGE))
         .withFailMessage(
-            "docs/reference/sql-functions.md is out of date: run this test with -D%s=true to"
-                + " rewrite it",
+            "docs/reference/sql-functions.md is out of date: run this test with -D%s=true to rewrite it",
             UPDATE_PROPERTY)
         .isEqualTo(page);
   }

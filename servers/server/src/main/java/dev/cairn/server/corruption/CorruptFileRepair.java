@@ -123,8 +123,7 @@ public final class CorruptFileRepair implements AutoCloseable {
     CounterWithCallback.builder()
         .name("tikv_critical_error_total")
         .help(
-            "Corrupt data files found since the start, or removed before it and not yet"
-                + " acknowledged")
+            "Corrupt data files found since the start, or removed before it and not yet acknowledged")
         .labelNames("type")
         .callback(counter -> counter.call((double) corruptionsFound.get(), "sst_corruption"))
         .register(registry);

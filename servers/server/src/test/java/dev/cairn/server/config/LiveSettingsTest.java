@@ -186,8 +186,7 @@ final class LiveSettingsTest {
     "raftstore.apply-pool-size, 3, 'is saved, and takes effect when the store restarts'",
     "readpool.unified.max-thread-count, 6, takes effect when the store restarts",
     "gc.max-write-bytes-per-sec, 1MiB, no effect in Cairn: gc.max-write-bytes-per-sec",
-    "storage.block-cache.capacity, 9GiB, 'is saved as 9GiB, but the store''s memory limits make"
-        + " it'",
+    "storage.block-cache.capacity, 9GiB, 'is saved as 9GiB, but the store''s memory limits make it'",
     "rocksdb.lockcf.write-buffer-size, 1GiB, make it 64MiB"
   })
   void onlyTidbGetsAnErrorStatusForAChangeThatIsNotInEffect(String key, String value, String text)

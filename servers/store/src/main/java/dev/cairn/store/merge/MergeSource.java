@@ -271,9 +271,7 @@ final class MergeSource {
           .addKeyValue("region", region.id())
           .addKeyValue("target", target)
           .log(
-              "merge target has no peer on this store; asking PD for its state. If the region stays"
-                  + " unavailable, run 'cairn ctl operator add add-peer' for the target on the"
-                  + " store of this region's leader");
+              "merge target has no peer on this store; asking PD for its state. If the region stays unavailable, run 'cairn ctl operator add add-peer' for the target on the store of this region's leader");
       services
           .pd()
           .getRegionAsync(target, known -> local.send(new MergeMessage.PendingTargetFromPd(known)));

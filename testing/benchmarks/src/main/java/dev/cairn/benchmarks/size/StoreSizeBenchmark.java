@@ -40,8 +40,7 @@ public final class StoreSizeBenchmark extends Benchmark {
   private static final String PD_FLAGS =
       "--set replication.max-replicas=1 --set schedule.merge-schedule-limit=0";
   private static final String STORE_FLAGS =
-      "--set memory-usage-limit=4GiB --set coprocessor.region-split-size=2560KiB --set"
-          + " rocksdb.writecf.target-file-size-base=320KiB";
+      "--set memory-usage-limit=4GiB --set coprocessor.region-split-size=2560KiB --set rocksdb.writecf.target-file-size-base=320KiB";
   private static final int CALLERS = 64;
   private static final int CACHED_KEYS = 2_000;
   private static final int UPDATES = 10_000;

@@ -47,8 +47,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 final class ReleasedOperationsTest {
   /// Generated clients sent this default, and so shortened a lease whose length they had omitted.
   private static final String CORRECTED_FACT =
-      "$.paths./v1/lock/renew.post.requestBody.content.application/json.schema.properties.lease_seconds.default"
-          + " number";
+      "$.paths./v1/lock/renew.post.requestBody.content.application/json.schema.properties.lease_seconds.default number";
 
   @Parameter private String release;
   @TempDir private Path temp;

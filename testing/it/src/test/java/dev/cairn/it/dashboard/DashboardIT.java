@@ -336,8 +336,7 @@ final class DashboardIT {
 
   private void assertFitsTheScreen(String selector) {
     var hidden =
-        "return [...document.querySelectorAll(arguments[0])].map(e => e.scrollWidth -"
-            + " e.clientWidth)";
+        "return [...document.querySelectorAll(arguments[0])].map(e => e.scrollWidth - e.clientWidth)";
     assertThat(browser.run(hidden, selector)).map(JsonNode::asInt).containsOnly(0);
   }
 
@@ -423,8 +422,7 @@ final class DashboardIT {
   void aSlowPdGetsMoreTimeOnTheNextAttempt() {
     open(follower(), "overview");
     browser.run(
-        "const real = fetch; window.fetch = (...all) => new Promise(done => setTimeout(done,"
-            + " 5000)).then(() => real(...all))");
+        "const real = fetch; window.fetch = (...all) => new Promise(done => setTimeout(done, 5000)).then(() => real(...all))");
     goTo("topology");
     assertThat(browser.texts("[data-store-id]")).hasSize(3);
   }
@@ -434,9 +432,7 @@ final class DashboardIT {
     open(follower(), "keys");
     var shares =
         browser.run(
-            "return import('/dashboard/assets/js/charts/heat-grid.js').then(grid =>"
-                + " grid.hottestRanges({times: [0, 1], keys: [], regions: [1, 6], columns: [[2,"
-                + " 1]], joined: [[]], rows: 2}).map(range => range.share))");
+            "return import('/dashboard/assets/js/charts/heat-grid.js').then(grid => grid.hottestRanges({times: [0, 1], keys: [], regions: [1, 6], columns: [[2, 1]], joined: [[]], rows: 2}).map(range => range.share))");
     assertThat(shares).map(JsonNode::asDouble).containsExactly(0.75, 0.25);
   }
 

@@ -47,10 +47,7 @@ final class OpcuaServer implements AutoCloseable {
   static void createCertificates(Path dir) {
     for (var name : List.of("ua-server", "ua-client")) {
       var line =
-          "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=NAME -keyout NAME.key -out NAME.pem"
-              + " -addext subjectAltName=URI:urn:NAME,IP:127.0.0.1 -addext"
-              + " keyUsage=digitalSignature,nonRepudiation,keyEncipherment,dataEncipherment,keyCertSign"
-              + " -addext extendedKeyUsage=serverAuth,clientAuth";
+          "openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=NAME -keyout NAME.key -out NAME.pem -addext subjectAltName=URI:urn:NAME,IP:127.0.0.1 -addext keyUsage=digitalSignature,nonRepudiation,keyEncipherment,dataEncipherment,keyCertSign -addext extendedKeyUsage=serverAuth,clientAuth";
       Command.run(
               new ProcessBuilder(line.replace("NAME", name).split(" ", -1)).directory(dir.toFile()),
               "")

@@ -117,8 +117,7 @@ final class RateLimitDecorator extends SimpleDecoratingHttpService {
           .addKeyValue("method", context.path())
           .addKeyValue("client", context.remoteAddress())
           .log(
-              "PD is overloaded; rejecting queries with RESOURCE_EXHAUSTED so that clients back off"
-                  + " and retry");
+              "PD is overloaded; rejecting queries with RESOURCE_EXHAUSTED so that clients back off and retry");
     }
   }
 }

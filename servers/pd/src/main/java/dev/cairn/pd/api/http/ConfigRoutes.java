@@ -86,8 +86,7 @@ record ConfigRoutes(PlacementDriver driver, String clusterVersion) {
     if (isReplaced) {
       throw new IllegalArgumentException(
           key
-              + " would have no effect: the placement rule pd/default is changed, removed or"
-              + " overridden; change the rules with `cairn ctl rule`");
+              + " would have no effect: the placement rule pd/default is changed, removed or overridden; change the rules with `cairn ctl rule`");
     }
   }
 

@@ -91,8 +91,7 @@ public final class BackupHistory {
       begin("the data of store %d went back to an earlier copy".formatted(store.getId()), false);
     } else if (outdated(request).isEmpty() && !hasIssued(request.getFoundList())) {
       begin(
-          "the backup storage has later writes than this cluster knows of, so the cluster went back"
-              + " to a copy of its disks or a clone of it has written there",
+          "the backup storage has later writes than this cluster knows of, so the cluster went back to a copy of its disks or a clone of it has written there",
           false);
     }
     boolean isKnownMachine =
@@ -228,7 +227,6 @@ public final class BackupHistory {
         .addKeyValue("reason", cause)
         .addKeyValue("history", history.getId())
         .log(
-            "the earlier backups are not continued; without a backup schedule, start a new log and"
-                + " take a full backup");
+            "the earlier backups are not continued; without a backup schedule, start a new log and take a full backup");
   }
 }

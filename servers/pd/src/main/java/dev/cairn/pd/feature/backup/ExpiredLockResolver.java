@@ -120,8 +120,7 @@ final class ExpiredLockResolver implements AutoCloseable {
       log.atWarn()
           .addKeyValue("transactions", damagedInScan.size())
           .log(
-              "damaged records keep transactions locked, so the log backup records their keys as"
-                  + " lost; run `cairn ctl region --check`");
+              "damaged records keep transactions locked, so the log backup records their keys as lost; run `cairn ctl region --check`");
     }
     damaged = Set.copyOf(damagedInScan);
   }

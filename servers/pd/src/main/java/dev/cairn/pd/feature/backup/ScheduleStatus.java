@@ -115,8 +115,7 @@ public record ScheduleStatus(
     var failures = new ArrayList<String>();
     if (lacksCredentials) {
       failures.add(
-          "the credentials of the storage were not recovered with PD's metadata; set the schedule"
-              + " again");
+          "the credentials of the storage were not recovered with PD's metadata; set the schedule again");
     }
     if (record.getFailedRuns() > 0) {
       failures.add("the last run failed: " + record.getFailure());

@@ -99,8 +99,7 @@ public final class FenceStore {
           .addKeyValue("store", store)
           .addKeyValue("fences", copy.getFencesCount())
           .log(
-              "PD had lost changes of the write fences and took a store's copy; see `cairn ctl"
-                  + " fence`");
+              "PD had lost changes of the write fences and took a store's copy; see `cairn ctl fence`");
     }
   }
 

@@ -115,8 +115,7 @@ public final class FunctionCatalog {
   private static void checkName(String name) {
     checkArgument(
         name.matches(NAME),
-        "a function's name has up to 64 lowercase letters, digits, - and _, and begins with a"
-            + " letter");
+        "a function's name has up to 64 lowercase letters, digits, - and _, and begins with a letter");
     checkArgument(!BUILT_IN.contains(name), "%s is a built-in function", name);
   }
 

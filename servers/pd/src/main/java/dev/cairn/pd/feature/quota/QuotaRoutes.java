@@ -81,8 +81,7 @@ record QuotaRoutes(ResourceControl control, KeyspaceManager keyspaces, Placement
     var tenant = Tenant.newBuilder().setFunction(body.path("function").asText());
     if (!tenant.getFunction().matches(FunctionCatalog.NAME) || body.path("keyspace").isTextual()) {
       throw new IllegalArgumentException(
-          "a quota for a function needs its valid name, and takes a certificate name but no"
-              + " keyspace");
+          "a quota for a function needs its valid name, and takes a certificate name but no keyspace");
     }
     return body.path("name").isTextual()
         ? tenant.setName(body.path("name").asText()).build()

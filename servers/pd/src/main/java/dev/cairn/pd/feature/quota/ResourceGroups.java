@@ -68,8 +68,7 @@ public final class ResourceGroups {
       return "a resource group's PRIORITY must be at most " + PRIORITY_MAX;
     }
     if (group.getBackgroundSettings().getUtilizationLimit() != 0) {
-      return "Cairn does not enforce BACKGROUND's UTILIZATION_LIMIT; background work always yields"
-          + " to other requests";
+      return "Cairn does not enforce BACKGROUND's UTILIZATION_LIMIT; background work always yields to other requests";
     }
     return null;
   }

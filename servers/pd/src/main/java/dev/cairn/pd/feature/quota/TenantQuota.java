@@ -32,8 +32,7 @@ public record TenantQuota(Tenant tenant, long unitsPerSecond) {
     var parts = ID.matcher(id);
     if (!parts.matches()) {
       throw new IllegalArgumentException(
-          "a quota needs a keyspace, a function's name, or a certificate name of 1 to 256 printable"
-              + " characters");
+          "a quota needs a keyspace, a function's name, or a certificate name of 1 to 256 printable characters");
     }
     if (!RATE.matcher(rate).matches()) {
       throw new IllegalArgumentException(

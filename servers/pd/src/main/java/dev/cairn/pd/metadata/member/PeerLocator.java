@@ -251,13 +251,11 @@ public final class PeerLocator {
     } else if (own.cluster() != 0 && own.cluster() == other.cluster()) {
       warnOnce(
           address,
-          "a second PD cluster runs with this cluster id, and timestamps may repeat; stop one of"
-              + " the two at once");
+          "a second PD cluster runs with this cluster id, and timestamps may repeat; stop one of the two at once");
     } else {
       warnOnce(
           address,
-          "a PD of another cluster answers at this address, which is not used; check"
-              + " --initial-cluster and --data-dir");
+          "a PD of another cluster answers at this address, which is not used; check --initial-cluster and --data-dir");
     }
   }
 

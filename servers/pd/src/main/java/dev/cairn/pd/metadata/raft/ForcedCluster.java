@@ -145,8 +145,7 @@ public final class ForcedCluster {
     if (membership.clusterId() == 0) {
       throw new CairnException(
           ErrorCode.CONFIG_INVALID,
-          "--force-new-cluster needs a member that has the cluster's metadata, but this one never"
-              + " received it; use another member's data directory, or 'cairn pd-recover'");
+          "--force-new-cluster needs a member that has the cluster's metadata, but this one never received it; use another member's data directory, or 'cairn pd-recover'");
     }
     var self = membership.self();
     var addresses = new ArrayList<String>();
@@ -178,8 +177,7 @@ public final class ForcedCluster {
           .atWarn()
           .addKeyValue("tokens", tokens)
           .log(
-              "the tokens of the HTTP API are disabled, since a revocation may be lost; see `cairn"
-                  + " token enable`");
+              "the tokens of the HTTP API are disabled, since a revocation may be lost; see `cairn token enable`");
     }
   }
 

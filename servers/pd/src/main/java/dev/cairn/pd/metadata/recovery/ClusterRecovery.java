@@ -141,8 +141,7 @@ public final class ClusterRecovery {
           "this PD already serves cluster "
               + clusterId()
               + (RecoveryHold.isHeld(meta)
-                  ? ", and has been recovered; see --status. After --force-new-cluster, add"
-                      + " --from-old-member"
+                  ? ", and has been recovered; see --status. After --force-new-cluster, add --from-old-member"
                   : ". If it was continued from a surviving member, add --from-old-member. If a"
                       + " new, empty store bootstrapped it, stop both and empty their"
                       + " directories"));

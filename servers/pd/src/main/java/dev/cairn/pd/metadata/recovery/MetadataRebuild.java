@@ -132,12 +132,10 @@ final class MetadataRebuild {
 
   private void warnOfLostBreaks() {
     findings.add(
-        "warning: watches and standbys cannot resume, since the record of changes outside"
-            + " transactions may be incomplete");
+        "warning: watches and standbys cannot resume, since the record of changes outside transactions may be incomplete");
     if (meta.get(MetaKeys.LOG_BACKUP_TASK) != null) {
       findings.add(
-          "warning: the log backup has ended. A backup schedule replaces it; otherwise stop the"
-              + " task, start a new one and take a full backup");
+          "warning: the log backup has ended. A backup schedule replaces it; otherwise stop the task, start a new one and take a full backup");
     }
   }
 
@@ -343,9 +341,7 @@ final class MetadataRebuild {
   private void warnOfUnknownState() {
     if (!hasRunningStore() && evidence.request().timestamp() == 0) {
       findings.add(
-          "warning: no store has kept running, so timestamps that reached no store's data are"
-              + " unknown. If the lost PD's clock was ahead and an application holds one, run"
-              + " `cairn pd-recover --from-old-member --timestamp TS` before clients return");
+          "warning: no store has kept running, so timestamps that reached no store's data are unknown. If the lost PD's clock was ahead and an application holds one, run `cairn pd-recover --from-old-member --timestamp TS` before clients return");
     }
     findings.add(
         "warning: PD cannot tell whether a store listed above had been removed%s. If one had, stop it and run `cairn ctl store delete ID`"

@@ -149,9 +149,7 @@ public final class UnsafeRecoveryController {
     log.atWarn()
         .addKeyValue("stores", failedStores)
         .log(
-            "unsafe recovery started; the failed stores are removed and committed writes may be"
-                + " lost. Make sure that they are stopped: one that is only cut off from PD may"
-                + " still serve clients");
+            "unsafe recovery started; the failed stores are removed and committed writes may be lost. Make sure that they are stopped: one that is only cut off from PD may still serve clients");
   }
 
   private void resetRound() {
@@ -276,8 +274,7 @@ public final class UnsafeRecoveryController {
       log.atInfo()
           .addKeyValue("regions", recoveredRegions.size())
           .log(
-              "unsafe recovery finished; all regions have a quorum again, but committed writes may"
-                  + " have been lost");
+              "unsafe recovery finished; all regions have a quorum again, but committed writes may have been lost");
     }
     return surviving.stream()
         .collect(

@@ -40,8 +40,7 @@ record FenceFile(LineFile file) {
           .addKeyValue("file", file.path())
           .addKeyValue("reason", e)
           .log(
-              "cannot save the write fences; the store enforces them, and asks PD at its next"
-                  + " start");
+              "cannot save the write fences; the store enforces them, and asks PD at its next start");
     }
   }
 }

@@ -136,8 +136,7 @@ public final class FunctionExtension implements StoreExtension {
           formatGate.target().includes(FormatLevel.LEVEL_3)
               ? new CallOutcome.Refused(RegionError.ServerBusy.awaiting(FormatLevel.LEVEL_3))
               : new CallOutcome.Failed(
-                  "functions need format level 3; finish the upgrade, and see cairn ctl"
-                      + " format-level",
+                  "functions need format level 3; finish the upgrade, and see cairn ctl format-level",
                   FunctionResult.getDefaultInstance()));
       return;
     }
