@@ -22,7 +22,8 @@ import java.util.Locale;
 /// | FINISH | new | the new CA |
 ///
 /// `ca.history` has the key hash of each CA so far, one to a line and the oldest first. The phase
-/// follows from it and `ca.pem`. Methods throw [CairnException] (CONFIG_INVALID).
+/// follows from it and `ca.pem`. Methods throw [dev.cairn.base.error.CairnException]
+/// (CONFIG_INVALID).
 public record AuthorityReplacement(CertificateDirectory directory) {
   static final String HISTORY = "ca.history";
   static final String NEXT_KEY = "ca.key.next";

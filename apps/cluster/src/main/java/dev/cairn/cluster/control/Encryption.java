@@ -9,8 +9,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// The wanted encryption at rest of all servers. The constructor throws [CairnException]
-/// (CONFIG_INVALID).
+/// The wanted encryption at rest of all servers. The constructor throws
+/// [dev.cairn.base.error.CairnException] (CONFIG_INVALID).
 ///
 /// @param rotationPeriod of the data keys; empty for the servers' default
 /// @param masterKey with the method `plaintext`, it becomes the previous key

@@ -22,7 +22,7 @@ public sealed interface MasterKey {
   final class File implements MasterKey {
     private final byte[] key;
 
-    /// Throws [CairnException] for malformed content.
+    /// Throws [dev.cairn.base.error.CairnException] for malformed content.
     ///
     /// @param source names the content in that error
     public File(byte[] content, String source) {

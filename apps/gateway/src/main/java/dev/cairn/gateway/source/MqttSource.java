@@ -63,7 +63,7 @@ public final class MqttSource implements Connection {
   /// What the client holds for the messages that arrived during a stop.
   private final AtomicLong ignoredBytes = new AtomicLong();
 
-  /// Throws [CairnException] for an unusable setting.
+  /// Throws [dev.cairn.base.error.CairnException] for an unusable setting.
   public MqttSource(GatewayConfig.Mqtt config, Mapping mapping, Intake intake) {
     var _ = HostPort.parse(config.addr(), "mqtt.addr");
     var _ = SecretFile.read(config.passwordPath());

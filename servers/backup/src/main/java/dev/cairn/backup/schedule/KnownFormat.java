@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/// The checks before a deletion. Each throws [NewerFormatException] if a newer release has written
-/// one of the manifests.
+/// The checks before a deletion. Each throws [dev.cairn.backup.storage.NewerFormatException] if a
+/// newer release has written one of the manifests.
 public final class KnownFormat {
   private KnownFormat() {}
 

@@ -29,9 +29,9 @@ import org.slf4j.LoggerFactory;
 ///
 /// A store that was shut down on purpose stays suspect instead of becoming offline.
 ///
-/// An overloaded store (see [Trigger]) is suspect too, but never offline, because moving its
-/// leaders would overload the others. If at least half of the stores are overloaded, the whole
-/// cluster is busy; this is reported but does not affect scheduling.
+/// An overloaded store (see [dev.cairn.pd.config.Trigger]) is suspect too, but never offline,
+/// because moving its leaders would overload the others. If at least half of the stores are
+/// overloaded, the whole cluster is busy; this is reported but does not affect scheduling.
 ///
 /// Not thread-safe.
 public final class StoreHealthTracker {
