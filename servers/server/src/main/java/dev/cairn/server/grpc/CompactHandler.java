@@ -7,7 +7,6 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Compaction;
 import dev.cairn.engine.Engine;
-import dev.cairn.server.handler.UnaryCalls;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.SortedMap;

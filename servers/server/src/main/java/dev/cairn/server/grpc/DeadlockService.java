@@ -3,7 +3,6 @@ package dev.cairn.server.grpc;
 import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.concurrency.WaitForGraph;
 import dev.cairn.mvcc.concurrency.WaiterManager;
-import dev.cairn.server.handler.UnaryCalls;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.List;

@@ -5,7 +5,6 @@ import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.WriteOutcome;
-import dev.cairn.server.handler.UnaryCalls;
 import dev.cairn.server.region.PeerProperties;
 import dev.cairn.store.Inspection;
 import dev.cairn.store.Store;

@@ -11,7 +11,7 @@ import dev.cairn.backup.storage.StreamingStorage;
 import dev.cairn.base.env.Env;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.server.grpc.StartupGate;
-import dev.cairn.server.handler.UnaryCalls;
+import dev.cairn.server.grpc.UnaryCalls;
 import dev.cairn.store.Store;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;

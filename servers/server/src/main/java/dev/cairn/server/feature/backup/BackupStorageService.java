@@ -6,7 +6,7 @@ import dev.cairn.backup.storage.StorageConfig;
 import dev.cairn.backup.storage.StorageException;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.error.CairnException;
-import dev.cairn.server.handler.UnaryCalls;
+import dev.cairn.server.grpc.UnaryCalls;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.Semaphore;
 import kvproto.cairnpb.BackupStorageGrpc;

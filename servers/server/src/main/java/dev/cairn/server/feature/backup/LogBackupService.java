@@ -7,7 +7,7 @@ import dev.cairn.backup.log.RegionCheckpoint;
 import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.rpc.placement.StoreToken;
 import dev.cairn.server.error.ErrorMapper;
-import dev.cairn.server.handler.UnaryCalls;
+import dev.cairn.server.grpc.UnaryCalls;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;

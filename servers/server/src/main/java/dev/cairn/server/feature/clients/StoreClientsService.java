@@ -6,7 +6,7 @@ import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.rpc.placement.PdClient;
 import dev.cairn.server.extension.StoreContext;
 import dev.cairn.server.grpc.CallerNames;
-import dev.cairn.server.handler.UnaryCalls;
+import dev.cairn.server.grpc.UnaryCalls;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;

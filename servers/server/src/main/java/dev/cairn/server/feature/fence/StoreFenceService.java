@@ -1,6 +1,6 @@
 package dev.cairn.server.feature.fence;
 
-import dev.cairn.server.handler.UnaryCalls;
+import dev.cairn.server.grpc.UnaryCalls;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import kvproto.cairnpb.StoreFencesGrpc;

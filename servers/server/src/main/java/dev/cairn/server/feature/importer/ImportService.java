@@ -4,7 +4,7 @@ import static java.util.Comparator.comparing;
 
 import com.google.protobuf.ByteString;
 import dev.cairn.server.feature.importer.download.SstDownloader;
-import dev.cairn.server.handler.UnaryCalls;
+import dev.cairn.server.grpc.UnaryCalls;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.List;

@@ -9,7 +9,7 @@ import dev.cairn.mvcc.record.RecordException;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.extension.RequestPaths;
 import dev.cairn.server.extension.StoreContext;
-import dev.cairn.server.handler.UnaryCalls;
+import dev.cairn.server.grpc.UnaryCalls;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
