@@ -24,7 +24,6 @@ import java.util.stream.Stream;
 /// Asks each server which certificates and which master key it has loaded. A delivered file is not
 /// yet in use, and the server may refuse it.
 public final class LoadedKeys {
-
   private final Topology topology;
   private final PdHttpClient pd;
   private final JsonHttpClient http;
@@ -63,6 +62,9 @@ public final class LoadedKeys {
   /// The [MasterKey#id] that protects the server's data, for [Encryption#canOpen]. It is "" for
   /// plaintext data, and absent if the server does not answer.
   public Optional<String> masterKeyId(Server server) {
+    if (server.isHttp()) {
+      return Optional.of("");
+    }
     try {
       var loaded = encryption(Target.of(server));
       var byArn = "kms:" + loaded.kmsKeyArn();
@@ -162,7 +164,10 @@ public final class LoadedKeys {
   }
 
   private Optional<Step> checkEncryption(Server server) {
-    var wanted = topology.encryptionOf(server);
+    if (server.isHttp()) {
+      return Optional.empty();
+    }
+    var wanted = topology.encryption();
     var target = Target.of(server);
     try {
       var loaded = encryption(target);
@@ -184,7 +189,6 @@ public final class LoadedKeys {
   private <T> T get(Target target, String route, Class<T> type) throws IOException {
     var uri = http.uri(target.address, (target.isPd ? "/pd/api/v1" : "") + route);
     var response = http.send("GET", uri, null);
-
     if (response.statusCode() != 200) {
       throw new IOException("HTTP status " + response.statusCode());
     }
