@@ -59,7 +59,7 @@ final class StandbyStatusTest {
             good.withCoverage(Coverage.followedUpTo(WRITTEN).omitting(List.of("x"))),
             "the replicator has failed: x",
             good.withHeartbeat(new Heartbeat(WRITTEN, WRITTEN, "x", true)),
-            "no replicator is known to run",
+            "no replicator has reported; ",
             new ReplicationState("7", WRITTEN, null, null, null, null, null, Coverage.NONE))
         .forEach((start, state) -> {
           var status = new StandbyStatus(state, WRITTEN);

@@ -1,7 +1,6 @@
 package dev.cairn.server.grpc;
 
 import dev.cairn.server.handler.ResponseCallback;
-import dev.cairn.server.handler.RpcTable;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
