@@ -189,7 +189,6 @@ spec:
                       properties:
                         requests: {type: object, additionalProperties: {x-kubernetes-int-or-string: true}}
                         limits: {type: object, additionalProperties: {x-kubernetes-int-or-string: true}}
-                # No default, because the operator of release 0.3 fails on a field that it does not know.
                 http:
                   type: object
                   properties:

@@ -16,7 +16,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,8 @@ final class TrainingLoad {
   private static final int BATCHED_PER_ROUND = 30_000;
   private static final int UNARY_PER_ROUND = 4_000;
   private static final int TRANSACTIONS_PER_ROUND = 3_000;
+  private static final int BULK_WRITES_PER_CALLER = 4;
+  private static final int BULK_KEYS_MAX = 150;
   private static final int CALLERS = 48;
   private static final int CONNECTIONS = 32;
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -53,7 +57,8 @@ final class TrainingLoad {
       batched.open();
       unary.open();
       for (int round = 0; round < ROUNDS; round++) {
-        runTransactions(client);
+        forEachCaller(caller -> transact(client, caller));
+        forEachCaller(caller -> writeInBulk(client, caller));
         runRaw(unary, UNARY_PER_ROUND);
         runRaw(batched, BATCHED_PER_ROUND);
       }
@@ -96,12 +101,32 @@ final class TrainingLoad {
     }
   }
 
-  private static void runTransactions(CairnClient client) {
+  private static void forEachCaller(IntConsumer work) {
     try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
       IntStream.range(0, CALLERS)
-          .mapToObj(caller -> CompletableFuture.runAsync(() -> transact(client, caller), threads))
+          .mapToObj(caller -> CompletableFuture.runAsync(() -> work.accept(caller), threads))
           .toList()
           .forEach(CompletableFuture::join);
+    }
+  }
+
+  /// A new cluster's first work is usually to be loaded with data.
+  static void writeInBulk(CairnClient client, int caller) {
+    var random = ThreadLocalRandom.current();
+    for (int i = 0; i < BULK_WRITES_PER_CALLER; i++) {
+      var value = "v".repeat(random.nextInt(1, 500));
+      var keys =
+          random
+              .ints(random.nextInt(1, BULK_KEYS_MAX), 0, RAW.keys())
+              .distinct()
+              .sorted()
+              .boxed()
+              .toList();
+      client
+          .raw()
+          .batchPut(keys.stream().collect(Collectors.toMap(TrainingLoad::rawKey, _ -> value)));
+      var prefix = "t" + random.nextInt(3) + "/" + caller + "/bulk/";
+      client.txn().execute(txn -> keys.forEach(key -> txn.put(prefix + key, value)));
     }
   }
 

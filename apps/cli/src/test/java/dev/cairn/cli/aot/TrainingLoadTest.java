@@ -15,6 +15,8 @@ final class TrainingLoadTest {
       var client = cluster.client();
       TrainingLoad.transact(client, 0);
       assertThat(client.txn().snapshot().scan(Range.prefix("t")).toList()).isNotEmpty();
+      TrainingLoad.writeInBulk(client, 0);
+      assertThat(client.raw().scan(Range.prefix("")).toList()).isNotEmpty();
     }
   }
 }
