@@ -6,7 +6,7 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
-/// Ends the gRPC calls of the services outside the [RpcTable].
+/// Ends the gRPC calls of the services outside the [dev.cairn.server.handler.RpcTable].
 public final class UnaryCalls {
   private UnaryCalls() {}
 
