@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 public final class DataFlags {
   /// For the help of those commands.
   public static final String SHARED_KEY_SPACE =
-      "Raw and transactional keys are separate, even under one prefix. Only on a TiKV with API V1 can raw calls show and damage transactional data in their range.";
+      "Raw and transactional keys are separate, even under one prefix. On API V1, TiKV does not separate them: there, raw calls can show and damage transactional data in their range.";
 
   @Mixin private final ClusterFlags cluster = new ClusterFlags();
 
