@@ -14,9 +14,11 @@ import java.util.List;
 public final class SstFiles {
   private SstFiles() {}
 
-  /// Stops the store gracefully, which flushes, and returns the largest file that this created.
-  public static Path stopAndFlush(Member store) throws IOException {
+  /// Runs `write`, stops the store gracefully, which flushes, and returns the largest new file. The
+  /// files are listed before the write, because the store may flush it at any time.
+  public static Path writeAndStop(Member store, Runnable write) throws IOException {
     var before = list(store);
+    write.run();
     store.process().stop(RealCluster.DEADLINE);
     var created = new HashSet<>(list(store));
     before.forEach(created::remove);

@@ -50,12 +50,11 @@ final class CorruptLastCopyIT {
       written.put("k%04d".formatted(i), UUID.randomUUID().toString().repeat(3));
     }
     try (var client = cluster.cairnClient().connect()) {
-      client.raw().batchPut(written);
-      var file = SstFiles.stopAndFlush(store);
+      var file = SstFiles.writeAndStop(store, () -> client.raw().batchPut(written));
       cluster.start();
       written.put("k0200", "overwritten");
       client.raw().put("k0200", "overwritten");
-      SstFiles.stopAndFlush(store);
+      store.process().stop(RealCluster.DEADLINE);
       SstFiles.flipByte(file);
       // A compaction of the two files is now due as soon as the engine opens.
       writeConfig(2);
@@ -92,7 +91,7 @@ final class CorruptLastCopyIT {
       RealCluster.awaiting("readiness reports it")
           .until(() -> store.status("/ready") == 200 && store.status("/ready?level=full") != 200);
 
-      SstFiles.stopAndFlush(store);
+      store.process().stop(RealCluster.DEADLINE);
       SstFiles.flipByte(file);
       cluster.start();
       written.forEach((key, value) -> assertThat(client.raw().get(key)).contains(value));

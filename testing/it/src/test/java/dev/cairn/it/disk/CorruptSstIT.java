@@ -61,11 +61,14 @@ final class CorruptSstIT {
     for (int i = 0; i < 400; i++) {
       written.put("%s%04d".formatted(region, i), UUID.randomUUID().toString().repeat(3));
     }
-    client.raw().batchPut(written);
-    awaitEqualReplicas(region);
-    affectedPeer = peerOnVictim(ByteString.copyFromUtf8(region));
-    unaffectedPeer = peerOnVictim(UNAFFECTED);
-    return SstFiles.stopAndFlush(victim);
+    return SstFiles.writeAndStop(
+        victim,
+        () -> {
+          client.raw().batchPut(written);
+          awaitEqualReplicas(region);
+          affectedPeer = peerOnVictim(ByteString.copyFromUtf8(region));
+          unaffectedPeer = peerOnVictim(UNAFFECTED);
+        });
   }
 
   private static long peerOnVictim(ByteString key) {
