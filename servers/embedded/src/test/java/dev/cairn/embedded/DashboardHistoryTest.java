@@ -38,6 +38,7 @@ final class DashboardHistoryTest {
       assertThat(SERIES_STEP_SECONDS * sum(series.get("writeOps")))
           .isCloseTo(200, withinPercentage(10));
       assertThat(SERIES_STEP_SECONDS * sum(series.get("readOps")))
+          .as("read requests")
           .isCloseTo(400, withinPercentage(10));
       assertThat(SERIES_STEP_SECONDS * sum(series.get("readBytes")))
           .isCloseTo(400_000, withinPercentage(10));
@@ -45,6 +46,7 @@ final class DashboardHistoryTest {
           .isCloseTo(200_000, withinPercentage(10));
       assertThat(sum(series.get("writeP99"))).isPositive();
       assertThat(HEAT_STEP_SECONDS * sum(get("heatmap").get("readKeys")))
+          .as("reads in the heat map")
           .isCloseTo(400, withinPercentage(10));
     });
     assertThat(get("heatmap").get("keys").findValuesAsText("text")).containsExactly("", "m", "");

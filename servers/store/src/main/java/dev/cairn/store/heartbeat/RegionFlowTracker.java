@@ -5,7 +5,6 @@ import dev.cairn.store.load.ReadLoad;
 import dev.cairn.store.pd.RegionReport.Traffic;
 import dev.cairn.store.write.WriteQueue;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /// Measures a Region's read and write flow between two heartbeats.
 ///
@@ -14,8 +13,6 @@ final class RegionFlowTracker {
   private final WriteQueue writes;
   private final Supplier<ReadLoad> reads;
   private final Clock clock;
-  private @Nullable ReadLoad load;
-  private ReadLoad.Counts reportedReads = new ReadLoad.Counts(0, 0);
   private long reportedWrites;
   private long reportedBytes;
   private long reportedMillis;
@@ -29,24 +26,17 @@ final class RegionFlowTracker {
   }
 
   Traffic takeSinceLastReport() {
-    var current = reads.get();
-    if (!current.equals(load)) {
-      load = current;
-      reportedReads = new ReadLoad.Counts(0, 0);
-    }
-    var total = current.total();
+    var read = reads.get().takeUnreported();
     long now = clock.wallMillis();
     var traffic =
         new Traffic(
             writes.totalBytes() - reportedBytes,
             writes.totalWrites() - reportedWrites,
-            total.bytes() - reportedReads.bytes(),
-            total.reads() - reportedReads.reads(),
+            read.bytes(),
+            read.reads(),
             Math.min(reportedMillis, now),
             now);
-    current.markReported(total);
     writes.markReported();
-    reportedReads = total;
     reportedWrites = writes.totalWrites();
     reportedBytes = writes.totalBytes();
     reportedMillis = now;

@@ -49,7 +49,7 @@ public final class AutoSplitController {
   /// Checks a Region, `elapsedNanos` after the previous check.
   public CheckResult check(Region region, ReadLoad load, long elapsedNanos) {
     checked.add(region.id());
-    var counts = load.takeCounts();
+    var counts = load.takeUnchecked();
     double seconds = elapsedNanos / NANOS_PER_SECOND;
     var thresholds = settings.get(SplitSettings.class);
     boolean isHot =

@@ -12,7 +12,7 @@ public final class ReadLoad {
   private final LongAdder reads = new LongAdder();
   private final LongAdder bytes = new LongAdder();
   private volatile @Nullable ReadSampler reservoir;
-  private volatile Counts total = new Counts(0, 0);
+  private Counts checked = new Counts(0, 0);
   private volatile Counts reported = new Counts(0, 0);
 
   /// Records a point read that returned `byteCount` bytes.
@@ -40,32 +40,29 @@ public final class ReadLoad {
   }
 
   /// The number of point and range reads, and the bytes that they returned.
-  public record Counts(long reads, long bytes) {}
-
-  /// Returns and resets the counts. Call from one thread only.
-  Counts takeCounts() {
-    var counts = new Counts(reads.sumThenReset(), bytes.sumThenReset());
-    if (counts.reads > 0) {
-      var before = total;
-      total = new Counts(before.reads + counts.reads, before.bytes + counts.bytes);
+  public record Counts(long reads, long bytes) {
+    Counts since(Counts earlier) {
+      return new Counts(reads - earlier.reads, bytes - earlier.bytes);
     }
-    return counts;
   }
 
-  /// The cumulative counts as of the last reset.
-  public Counts total() {
-    return total;
-  }
-
-  /// The cumulative counts up to now. Too low for a moment while they are being reset.
+  /// The cumulative counts up to now.
   public Counts current() {
-    var taken = total;
-    return new Counts(taken.reads + reads.sum(), taken.bytes + bytes.sum());
+    return new Counts(reads.sum(), bytes.sum());
   }
 
-  /// Records that a Region heartbeat has reported the reads up to `counts`.
-  public void markReported(Counts counts) {
-    reported = counts;
+  /// The counts since the previous call, for the check of a hot Region. Call from one thread only.
+  Counts takeUnchecked() {
+    var before = checked;
+    checked = current();
+    return checked.since(before);
+  }
+
+  /// The counts since the previous call, for a Region heartbeat. Call from one thread only.
+  public Counts takeUnreported() {
+    var before = reported;
+    reported = current();
+    return reported.since(before);
   }
 
   /// The cumulative counts as of the last Region heartbeat.

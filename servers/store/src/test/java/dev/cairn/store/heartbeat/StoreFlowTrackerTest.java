@@ -38,7 +38,7 @@ final class StoreFlowTrackerTest {
     var counters = counters(7);
     counters.reads().count(new byte[1], 100);
     counters.writes().count(2, 20);
-    counters.reads().markReported(counters.reads().current());
+    counters.reads().takeUnreported();
     counters.writes().markReported();
     counters.writes().count(1, 5);
     assertThat(tracker.take(Set.of(counters)))
