@@ -1,6 +1,5 @@
 package dev.cairn.server.raw;
 
-import dev.cairn.engine.Cursor;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RequestMemory;
 import dev.cairn.mvcc.read.RawPairScan;
@@ -38,11 +37,11 @@ final class RawPairCollector implements RawRangeScan.Sink {
   }
 
   @Override
-  public boolean accept(byte[] key, Cursor cursor) {
+  public boolean accept(byte[] key, ScannedPairs pair) {
     if (rules.format() == RawFormat.V1) {
-      add(key, keyOnly ? EMPTY : cursor.value());
+      add(key, keyOnly ? EMPTY : pair.value());
     } else {
-      byte[] stored = cursor.value();
+      byte[] stored = pair.value();
       if (rules.format().isLive(stored, nowSeconds)) {
         add(rules.clientKey(key), keyOnly ? EMPTY : rules.format().value(stored));
       } else if (!expired.isFull()) {
@@ -82,6 +81,11 @@ final class RawPairCollector implements RawRangeScan.Sink {
     }
     pairs.add(pair.build());
     remaining--;
+  }
+
+  @Override
+  public int valuesWanted() {
+    return keyOnly ? 0 : remaining;
   }
 
   @Override
