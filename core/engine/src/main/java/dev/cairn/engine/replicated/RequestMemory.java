@@ -165,10 +165,8 @@ public abstract class RequestMemory {
     }
   }
 
-  final void onMoves(int count) {
-    moves += count;
-    if (moves >= MOVES_PER_CHECK) {
-      moves = 0;
+  final void onMove() {
+    if (++moves % MOVES_PER_CHECK == 0) {
       checkStop.run();
     }
   }

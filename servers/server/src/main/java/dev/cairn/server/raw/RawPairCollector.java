@@ -1,5 +1,6 @@
 package dev.cairn.server.raw;
 
+import dev.cairn.engine.Cursor;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RequestMemory;
 import dev.cairn.mvcc.read.RawPairScan;
@@ -37,11 +38,11 @@ final class RawPairCollector implements RawRangeScan.Sink {
   }
 
   @Override
-  public boolean accept(byte[] key, ScannedPairs pair) {
+  public boolean accept(byte[] key, Cursor cursor) {
     if (rules.format() == RawFormat.V1) {
-      add(key, keyOnly ? EMPTY : pair.value());
+      add(key, keyOnly ? EMPTY : cursor.value());
     } else {
-      byte[] stored = pair.value();
+      byte[] stored = cursor.value();
       if (rules.format().isLive(stored, nowSeconds)) {
         add(rules.clientKey(key), keyOnly ? EMPTY : rules.format().value(stored));
       } else if (!expired.isFull()) {
@@ -81,11 +82,6 @@ final class RawPairCollector implements RawRangeScan.Sink {
     }
     pairs.add(pair.build());
     remaining--;
-  }
-
-  @Override
-  public int valuesWanted() {
-    return keyOnly ? 0 : remaining;
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.cairn.server.raw;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.engine.Cursor;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -20,22 +21,17 @@ final class SkipLimit implements RawRangeScan.Sink {
   }
 
   @Override
-  public boolean accept(byte[] key, ScannedPairs pair) {
-    return sink.accept(key, pair);
+  public boolean accept(byte[] key, Cursor cursor) {
+    return sink.accept(key, cursor);
   }
 
   @Override
-  public boolean skip(ScannedPairs pair) {
-    skippedBytes += pair.valueLength();
+  public boolean skip(Cursor cursor) {
+    skippedBytes += cursor.valueLength();
     if (++skippedPairs == PAIRS_MAX || skippedBytes >= BYTES_MAX) {
-      resumeAfter = ByteString.copyFrom(pair.key());
+      resumeAfter = ByteString.copyFrom(cursor.key());
     }
     return resumeAfter == null;
-  }
-
-  @Override
-  public int valuesWanted() {
-    return sink.valuesWanted();
   }
 
   @Override
