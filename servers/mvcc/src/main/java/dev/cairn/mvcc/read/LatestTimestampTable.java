@@ -3,9 +3,7 @@ package dev.cairn.mvcc.read;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.tso.Timestamps;
 import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// A fixed-size table of the latest timestamp of each key. When full it evicts the oldest entries,
 /// and returns an upper bound for their keys.
@@ -26,10 +24,6 @@ final class LatestTimestampTable {
   private static final int ROW_BYTES = 64;
   private static final int ROWS_MIN = 16;
   private static final int ROWS_MAX = 1 << 24;
-
-  /// Rows are allocated so many at a time, when the first is written.
-  private static final int PAGE_ROWS = 1 << 10;
-
   private static final int TIME_BITS = 56;
   private static final long TIME_MASK = (1L << TIME_BITS) - 1;
 
@@ -39,7 +33,7 @@ final class LatestTimestampTable {
   private static final int LOCKS = 64;
 
   private final Object[] locks = Stream.generate(Object::new).limit(LOCKS).toArray();
-  private final AtomicReferenceArray<@Nullable AtomicLongArray> pages;
+  private final AtomicLongArray words;
   private final int rows;
   private final long baseTs;
 
@@ -48,7 +42,7 @@ final class LatestTimestampTable {
   /// @param now an approximate current PD timestamp
   LatestTimestampTable(long bytesMax, long now) {
     this.rows = Math.clamp(bytesMax / ROW_BYTES, ROWS_MIN, ROWS_MAX);
-    this.pages = new AtomicReferenceArray<>(Math.ceilDiv(rows, PAGE_ROWS));
+    this.words = new AtomicLongArray(rows * ROW_WORDS);
     this.baseTs = Timestamps.isAfter(now, TIME_MASK / 2) ? now - TIME_MASK / 2 : 0;
   }
 
@@ -56,18 +50,12 @@ final class LatestTimestampTable {
   void add(Key key, long timestamp) {
     long hash = hash(key);
     int row = row(hash);
-    int page = row / PAGE_ROWS;
-    synchronized (locks[page % LOCKS]) {
-      var words = pages.get(page);
-      if (words == null) {
-        words = new AtomicLongArray(Math.min(rows, PAGE_ROWS) * ROW_WORDS);
-        pages.set(page, words);
-      }
-      add(words, row % PAGE_ROWS * ROW_WORDS, hash, toOffset(timestamp));
+    synchronized (locks[row / ROW_WORDS % LOCKS]) {
+      add(row, hash, toOffset(timestamp));
     }
   }
 
-  private static void add(AtomicLongArray words, int row, long hash, long time) {
+  private void add(int row, long hash, long time) {
     int oldest = row + 1;
     for (int slot = row + 1; slot < row + ROW_WORDS; slot++) {
       long entry = words.get(slot);
@@ -89,11 +77,7 @@ final class LatestTimestampTable {
   /// An upper bound on the key's latest timestamp; 0 if it has none.
   long upperBound(Key key) {
     long hash = hash(key);
-    var words = pages.get(row(hash) / PAGE_ROWS);
-    if (words == null) {
-      return 0;
-    }
-    int row = row(hash) % PAGE_ROWS * ROW_WORDS;
+    int row = row(hash);
     long latest = 0;
     for (int slot = row + 1; slot < row + ROW_WORDS; slot++) {
       long entry = words.get(slot);
@@ -111,7 +95,7 @@ final class LatestTimestampTable {
   }
 
   private int row(long hash) {
-    return (int) (((hash >>> Integer.SIZE) * rows) >>> Integer.SIZE);
+    return (int) (((hash >>> Integer.SIZE) * rows) >>> Integer.SIZE) * ROW_WORDS;
   }
 
   /// Uses hash bits that do not select the row.
