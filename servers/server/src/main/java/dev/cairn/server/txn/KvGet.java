@@ -85,7 +85,9 @@ final class KvGet extends NamedHandler<GetRequest, GetResponse> {
       found = point.get(key);
     } catch (RecordException unreadable) {
       var removed = view.confirm();
-      var error = TxnReadContext.unreadableError(view, key, options, unreadable);
+      var belowSafePoint = SafePointCheck.key(view, key, options.timestamp());
+      var error =
+          belowSafePoint == null ? TxnReadContext.corruptRecordError(unreadable) : belowSafePoint;
       return removed == null ? failed(error) : regionErrorResponse(removed);
     }
     var changed = view.confirm();

@@ -85,7 +85,8 @@ final class ScriptedKv implements ReplicatedKv {
     changed = error;
   }
 
-  /// Removes the replica and its files as soon as a read begins to use its snapshot or the cache.
+  /// Removes the replica and its files as soon as a read has taken its snapshot and begins to use
+  /// it.
   void removeDuringNextRead() {
     removesDuringRead = true;
   }
@@ -327,14 +328,6 @@ final class ScriptedKv implements ReplicatedKv {
     return redirect;
   }
 
-  private void removeIf(boolean isRemoved, ColumnFamily family) {
-    if (isRemoved) {
-      changed = new RegionError.RegionNotFound(REGION.id());
-      engine.flush();
-      engine.deleteFilesIn(family, REGION.range());
-    }
-  }
-
   private final class ScriptedSnapshot implements Snapshot {
     private final Snapshot snapshot;
     private final boolean isRemoved;
@@ -346,7 +339,11 @@ final class ScriptedKv implements ReplicatedKv {
     }
 
     private Snapshot afterRemoval(ColumnFamily family) {
-      removeIf(isRemoved, family);
+      if (isRemoved) {
+        changed = new RegionError.RegionNotFound(REGION.id());
+        engine.flush();
+        engine.deleteFilesIn(family, REGION.range());
+      }
       return snapshot;
     }
 
@@ -399,14 +396,7 @@ final class ScriptedKv implements ReplicatedKv {
           if (isCold.test(Key.of(key))) {
             throw new CacheMissException();
           }
-          removeIf(removesDuringRead, family);
           return super.get(family, key);
-        }
-
-        @Override
-        public Cursor cursor(ColumnFamily family, KeyRange range) {
-          removeIf(removesDuringRead, family);
-          return super.cursor(family, range);
         }
       };
     }
