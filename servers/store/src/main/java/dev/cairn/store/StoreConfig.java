@@ -1,7 +1,10 @@
 package dev.cairn.store;
 
 import dev.cairn.base.config.Settings;
+import dev.cairn.base.env.CpuSaturation;
+import dev.cairn.base.env.SystemEnv;
 import dev.cairn.multiraft.MultiRaftConfig;
+import dev.cairn.multiraft.group.AffordablePause;
 import dev.cairn.multiraft.group.PacingPolicy;
 import dev.cairn.raft.RaftConfig;
 import dev.cairn.store.config.RaftEngineSettings;
@@ -9,6 +12,7 @@ import dev.cairn.store.config.RaftstoreSettings;
 import dev.cairn.store.config.StorageSettings;
 import dev.cairn.store.flow.FlowLimits;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.function.Supplier;
 
 /// A store's settings, and the values derived from them that tests and the simulator replace.
@@ -56,7 +60,13 @@ public record StoreConfig(
         raft,
         raftstore.hibernateRegions() ? 2 * raftstore.raftElectionTimeoutTicks() : 0,
         raftstore.notifyCapacity(),
-        new PacingPolicy.Adaptive(raftstore.proposalPauseMax()));
+        pacing(raftstore.proposalPauseMax()));
+  }
+
+  private static PacingPolicy pacing(Duration pauseMax) {
+    var cpu = new CpuSaturation();
+    return new PacingPolicy.Adaptive(
+        pauseMax, new AffordablePause(SystemEnv.create().clock(), cpu::measure, pauseMax));
   }
 
   Path dataDir() {

@@ -8,8 +8,8 @@ import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.cli.log.LogSetup;
-import dev.cairn.cli.server.BackgroundThreads;
 import dev.cairn.cli.server.ServerLifecycle;
+import dev.cairn.cli.server.ThreadPriorities;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
 import dev.cairn.client.internal.ClusterConnection;
@@ -218,7 +218,7 @@ public final class PlaygroundCommand extends CliCommand {
         config,
         tls ? "none" : http.start(config),
         tidbConfig == null ? null : tidb.start(tidbConfig, console()));
-    BackgroundThreads.lowerPriority();
+    ThreadPriorities.adjust();
     var cause = awaitFailure(cluster);
     throw new CairnException(
         ErrorCode.REQUEST_FAILED, "the playground stopped: " + ErrorLine.of(cause), cause);

@@ -35,7 +35,7 @@ public final class ServerLifecycle {
           }
         };
     Runtime.getRuntime().addShutdownHook(new Thread(closeOnce, "shutdown"));
-    BackgroundThreads.lowerPriority();
+    ThreadPriorities.adjust();
     var failure = fatal.join();
     var inner = failure instanceof CompletionException ? failure.getCause() : null;
     var cause = inner == null ? failure : inner;

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -165,6 +166,21 @@ final class ExportImportTest {
     v1.run(0, "import --raw", String.join("", lines.reversed()));
     assertThat(v1.text("export --raw --prefix large/")).contains(sorted);
     assertThat(v1.run(1, "import --raw", sorted + expiring)).containsIgnoringCase("ttl");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raw", "txn"})
+  void theLastValueOfAKeyWinsInALargeUnsortedInput(String mode) {
+    var input = new StringBuilder();
+    var expected = new TreeMap<String, String>();
+    for (int i = 0; i < 9_000; i++) {
+      var key = "twice/" + mode + "/" + (10_000 + i * 7_919 % 3_000);
+      input.append(pair(key, "v" + i));
+      expected.put(key, pair(key, "v" + i));
+    }
+    v1.run(0, "import --" + mode, input.toString());
+    assertThat(v1.text("export --%s --prefix twice/%s/".formatted(mode, mode)))
+        .contains(String.join("", expected.values()));
   }
 
   @Test

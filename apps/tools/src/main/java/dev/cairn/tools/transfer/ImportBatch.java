@@ -11,6 +11,7 @@ import dev.cairn.client.internal.transport.Futures;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,12 +25,17 @@ import org.jspecify.annotations.Nullable;
 final class ImportBatch {
   private static final int PAIRS_MAX = 1024;
   private static final int BYTES_MAX = 1 << 20;
+  private static final int LARGE_PAIRS_MAX = 64 * PAIRS_MAX;
+  private static final int LARGE_BYTES_MAX = 8 * BYTES_MAX;
+  private static final Comparator<ExportLine.Pair> BY_KEY =
+      Comparator.comparing(pair -> pair.data().key(), Arrays::compareUnsigned);
   private static final int ATTEMPTS_MAX = 3;
 
   private final Map<ByteString, ExportLine.Pair> pairs = new LinkedHashMap<>();
   private final List<Numbered> inOrder = new ArrayList<>();
   private final LongSupplier nowSeconds;
   private long bytes;
+  private boolean isLarge;
   private @Nullable BulkWriter bulk;
 
   private record Numbered(ExportLine.Pair pair, long line) {}
@@ -39,8 +45,9 @@ final class ImportBatch {
     this.nowSeconds = nowSeconds;
   }
 
-  /// Makes later batches large, and offers them to `writer` if their keys ascend.
-  void use(BulkWriter writer) {
+  /// Makes later batches large, and offers them to any `writer` if their keys ascend.
+  void enlarge(@Nullable BulkWriter writer) {
+    isLarge = true;
     bulk = writer;
   }
 
@@ -51,7 +58,12 @@ final class ImportBatch {
   }
 
   boolean isFull() {
-    return bulk == null ? fillsWrite(inOrder.size(), bytes) : bulk.isFull(inOrder.size(), bytes);
+    if (bulk != null) {
+      return bulk.isFull(inOrder.size(), bytes);
+    }
+    return isLarge
+        ? inOrder.size() >= LARGE_PAIRS_MAX || bytes >= LARGE_BYTES_MAX
+        : fillsWrite(inOrder.size(), bytes);
   }
 
   private static boolean fillsWrite(int count, long size) {
@@ -62,7 +74,8 @@ final class ImportBatch {
   void write(CairnClient client, DataMode mode, TransferProgress progress) {
     var live = pairs.values().stream().filter(this::isLive).toList();
     if (bulk == null || !ascends(live) || !bulk.tryWrite(live)) {
-      writeInSlices(client, mode, live);
+      // Each write then goes to few Regions, and its keys lie close together in their memtables.
+      writeInSlices(client, mode, live.stream().sorted(BY_KEY).toList());
     }
     live.forEach(progress::add);
     progress.addExpired(pairs.size() - live.size());

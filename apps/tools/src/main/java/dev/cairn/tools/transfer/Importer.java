@@ -121,7 +121,7 @@ public final class Importer {
       if (mode != null) {
         batch.write(client, mode, progress);
         if (progress.pairs() > 0 && ++batches == BATCHES_BEFORE_BULK) {
-          bulk.apply(mode).ifPresent(batch::use);
+          batch.enlarge(bulk.apply(mode).orElse(null));
         }
       }
     } catch (CairnException | IllegalArgumentException e) {

@@ -1,6 +1,7 @@
 package dev.cairn.multiraft.group;
 
 import java.time.Duration;
+import java.util.function.LongSupplier;
 
 /// Decides how long the [ProposalPacer] pauses after a round with proposals.
 @FunctionalInterface
@@ -14,21 +15,30 @@ public interface PacingPolicy {
   long pauseNanos(int writes, long schedulingDelayNanos);
 
   /// Pauses only while threads wait for a core and several writers are active. The pause is a
-  /// multiple of the scheduling delay, which a write meets at each of its steps anyway.
-  record Adaptive(Duration pauseMax) implements PacingPolicy {
+  /// multiple of the scheduling delay, which a write meets at each of its steps anyway. It is
+  /// longer while the cores stay busy all the same.
+  ///
+  /// @param affordableNanos see [AffordablePause]
+  record Adaptive(Duration pauseMax, LongSupplier affordableNanos) implements PacingPolicy {
     /// A shorter delay is only the cost of waking a thread.
     private static final long DELAY_NANOS_MIN = 100_000;
 
     private static final int WRITES_MIN = 4;
     private static final int DELAYS_PER_PAUSE_MAX = 20;
+    private static final long SHORT_PAUSE_NANOS_MAX = 10_000_000;
+
+    /// A few writers would gain little, also if other work keeps the cores busy.
+    private static final long NANOS_PER_WRITE_MAX = 1_000_000;
 
     @Override
     public long pauseNanos(int writes, long schedulingDelayNanos) {
       if (writes < WRITES_MIN || schedulingDelayNanos < DELAY_NANOS_MIN) {
         return 0;
       }
-      return Math.min(
-          schedulingDelayNanos * Math.min(writes, DELAYS_PER_PAUSE_MAX), pauseMax.toNanos());
+      long delays = schedulingDelayNanos * Math.min(writes, DELAYS_PER_PAUSE_MAX);
+      long shortPause = Math.min(delays, SHORT_PAUSE_NANOS_MAX);
+      long longPause = Math.min(affordableNanos.getAsLong(), writes * NANOS_PER_WRITE_MAX);
+      return Math.min(Math.max(shortPause, longPause), pauseMax.toNanos());
     }
   }
 }

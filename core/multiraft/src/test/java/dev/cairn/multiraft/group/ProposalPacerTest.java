@@ -15,13 +15,16 @@ final class ProposalPacerTest {
   private final List<String> retried = new ArrayList<>();
   private final Runnable first = retry("first");
   private final Runnable second = retry("second");
+  private long affordableMillis;
 
   private Runnable retry(String group) {
     return () -> retried.add(group);
   }
 
   private ProposalPacer pacer(long delayMicros, long pauseMillisMax) {
-    var policy = new PacingPolicy.Adaptive(Duration.ofMillis(pauseMillisMax));
+    var policy =
+        new PacingPolicy.Adaptive(
+            Duration.ofMillis(pauseMillisMax), () -> affordableMillis * 1_000_000);
     return new ProposalPacer(loop, policy, () -> delayMicros * 1000);
   }
 
@@ -47,11 +50,28 @@ final class ProposalPacerTest {
   @ParameterizedTest(name = "{0}")
   @CsvSource({"a free core, 500, 40, 10", "one writer, 1, 2000, 10", "turned off, 500, 2000, 0"})
   void thereIsNoPause(String reason, int writes, long delayMicros, long pauseMillisMax) {
+    affordableMillis = 50;
     var pacer = pacer(delayMicros, pauseMillisMax);
     for (int round = 0; round < 20; round++) {
       assertThat(pacer.tryPass(writes, first)).as(reason).isTrue();
       pacer.endRound();
     }
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @CsvSource({
+    "idle cores, 500, 2000, 0, 10",
+    "busy cores, 500, 200, 30, 30",
+    "busy cores but few writers, 12, 200, 30, 12",
+    "the limit, 500, 200, 80, 50"
+  })
+  void aPauseIsLongOnlyWhileManyWritersKeepTheCoresBusy(
+      String reason, int writes, long delayMicros, long affordable, long pauseMillis) {
+    affordableMillis = affordable;
+    var pacer = pacer(delayMicros, 50);
+    pacer.tryPass(writes, first);
+    pacer.endRound();
+    assertThat(loop.timerDelay()).as(reason).isEqualTo(Duration.ofMillis(pauseMillis));
   }
 
   @Test

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /// Reads single keys at a timestamp. Not thread-safe; must be closed.
 ///
 /// One key needs no snapshot: the lock is checked before the versions, and anything committed in
-/// between has a commit ts above the read ts. Several keys need a snapshot for a consistent view.
+/// between has a commit ts above the read ts. Several keys need a snapshot for a consistent view,
+/// unless they are read with snapshot isolation at a concrete timestamp.
 public final class PointGetter implements AutoCloseable {
   private static final byte[] NO_BYTES = {};
 
@@ -25,7 +26,7 @@ public final class PointGetter implements AutoCloseable {
   private final boolean keysOnly;
   private final boolean hasSnapshot;
 
-  /// For one key, without a snapshot. Updates max_ts first.
+  /// Reads without a snapshot. Updates max_ts first.
   public PointGetter(
       Reads reads,
       ConcurrencyManager concurrencyManager,

@@ -26,8 +26,8 @@ import kvproto.errorpb.Error;
 import kvproto.kvrpcpb.Context;
 import org.jspecify.annotations.Nullable;
 
-/// Runs reads without blocking an event loop. Multi-key reads run on the read pool. A point read
-/// runs in place if it hits the block cache, and on the disk pool otherwise.
+/// Runs reads without blocking an event loop. Most multi-key reads run on the read pool. A point
+/// read runs in place if it hits the block cache, and on the disk pool otherwise.
 ///
 /// A read gets a view that counts what it loads in its [RequestMemory]. If that stops the read, its
 /// response is the error.
@@ -92,7 +92,8 @@ public record ReadExecutor(
     }
   }
 
-  /// Reads one key once the Region grants it. `read` runs a second time after a cache miss.
+  /// Reads one or a few keys once the Region grants it. `read` runs a second time after a cache
+  /// miss.
   public <R> void readKey(
       RegionContext target,
       BiFunction<RegionView, Reads, R> read,

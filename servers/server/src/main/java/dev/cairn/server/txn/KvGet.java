@@ -85,9 +85,7 @@ final class KvGet extends NamedHandler<GetRequest, GetResponse> {
       found = point.get(key);
     } catch (RecordException unreadable) {
       var removed = view.confirm();
-      var belowSafePoint = SafePointCheck.key(view, key, options.timestamp());
-      var error =
-          belowSafePoint == null ? TxnReadContext.corruptRecordError(unreadable) : belowSafePoint;
+      var error = TxnReadContext.unreadableError(view, key, options, unreadable);
       return removed == null ? failed(error) : regionErrorResponse(removed);
     }
     var changed = view.confirm();

@@ -9,6 +9,7 @@ import dev.cairn.engine.replicated.RegionError;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.engine.replicated.RequestMemory;
 import dev.cairn.mvcc.command.KeyErrors;
+import dev.cairn.mvcc.command.SafePointCheck;
 import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.read.GetResult;
 import dev.cairn.mvcc.read.LatestWriteCache;
@@ -77,6 +78,18 @@ public record TxnReadContext(
   /// Runs a read that raises max_ts to `maxTs` on the read pool.
   <R> void read(
       Context context, long maxTs, long bytes, TxnReadTask<R> task, ResponseCallback<R> callback) {
+    checkMaxTs(
+        context, maxTs, bytes, task, callback, () -> readExecutor.read(context, task, callback));
+  }
+
+  /// Runs `read` once `maxTs` is known to be valid, and otherwise sends an error.
+  <R> void checkMaxTs(
+      Context context,
+      long maxTs,
+      long bytes,
+      TxnReadTask<R> task,
+      ResponseCallback<R> callback,
+      Runnable read) {
     var checked =
         new MaxTsGuard.Request(
             context,
@@ -84,7 +97,7 @@ public record TxnReadContext(
             bytes,
             error -> callback.send(task.keyErrorResponse(error)),
             error -> callback.send(task.regionErrorResponse(error)));
-    guard.run(checked, () -> readExecutor.read(context, task, callback));
+    guard.run(checked, read);
   }
 
   /// The timestamp to validate against PD. A stale read is already bounded by the resolved
@@ -117,6 +130,14 @@ public record TxnReadContext(
   /// The key error for a record that cannot be decoded.
   static KeyError corruptRecordError(RecordException unreadable) {
     return KeyErrors.abort(unreadable.getMessage() + RecordException.ADVICE);
+  }
+
+  /// The key error for a failed read of one key. Without a snapshot, GC may have removed a value
+  /// after its record was read.
+  static KeyError unreadableError(
+      RegionView view, Key key, MvccReadOptions options, RecordException unreadable) {
+    var belowSafePoint = SafePointCheck.key(view, key, options.timestamp());
+    return belowSafePoint == null ? corruptRecordError(unreadable) : belowSafePoint;
   }
 
   /// The read options of a request. A stale read ignores locks, because data below the safe ts can

@@ -5,6 +5,7 @@ import static dev.cairn.server.grpc.GrpcTestServer.context;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.engine.replicated.GcSafePoints;
+import java.util.Collections;
 import java.util.Map;
 import kvproto.kvrpcpb.BatchGetRequest;
 import kvproto.kvrpcpb.FlashbackToVersionRequest;
@@ -17,6 +18,8 @@ import kvproto.kvrpcpb.TxnHeartBeatRequest;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class BelowSafePointTest {
   @AutoClose private final GrpcTestServer store = new GrpcTestServer();
@@ -73,10 +76,14 @@ final class BelowSafePointTest {
     assertRefused(txn.get("x\0\0\2k", 30).getError().getAbort());
   }
 
-  @Test
-  void aBatchGetIsRefused() {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 20})
+  void aBatchGetIsRefused(int keys) {
     var request =
-        BatchGetRequest.newBuilder().setContext(context()).addKeys(bytes("d")).setVersion(49);
+        BatchGetRequest.newBuilder()
+            .setContext(context())
+            .addAllKeys(Collections.nCopies(keys, bytes("d")))
+            .setVersion(49);
     assertRefused(store.client().kvBatchGet(request.build()).getPairs(0).getError().getAbort());
   }
 

@@ -5,6 +5,7 @@ import static dev.cairn.server.grpc.GrpcTestServer.context;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.cairn.base.tso.Timestamps;
+import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
 import kvproto.kvrpcpb.BatchGetRequest;
 import kvproto.kvrpcpb.CheckSecondaryLocksRequest;
@@ -17,6 +18,8 @@ import kvproto.kvrpcpb.ScanLockRequest;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// A timestamp ahead of PD must not reach max_ts: one-phase commits would follow it into the
 /// future.
@@ -65,10 +68,14 @@ final class FutureTimestampTest {
     assertRefused(txn.commitInOnePhase(FUTURE, "1", "d").getErrors(0));
   }
 
-  @Test
-  void aBatchGetIsRefused() {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 20})
+  void aBatchGetIsRefused(int keys) {
     var request =
-        BatchGetRequest.newBuilder().setContext(context()).addKeys(bytes("d")).setVersion(FUTURE);
+        BatchGetRequest.newBuilder()
+            .setContext(context())
+            .addAllKeys(Collections.nCopies(keys, bytes("d")))
+            .setVersion(FUTURE);
     assertRefused(store.client().kvBatchGet(request.build()).getPairs(0).getError());
   }
 

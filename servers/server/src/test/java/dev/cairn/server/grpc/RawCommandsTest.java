@@ -6,6 +6,7 @@ import static dev.cairn.server.grpc.GrpcTestServer.pair;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import java.util.ArrayList;
 import java.util.List;
 import kvproto.kvrpcpb.KeyRange;
 import kvproto.kvrpcpb.KvPair;
@@ -27,6 +28,8 @@ import kvproto.tikvpb.TikvGrpc;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class RawCommandsTest {
   @AutoClose("closeAndCheck")
@@ -216,6 +219,21 @@ final class RawCommandsTest {
                     .setEndKey(bytes("e"))
                     .setLimit(9)))
         .containsExactly(pair("c", "1"), pair("d", "2"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 300, 3_000})
+  void aLongScanHasEachPairOnceWhateverItsLimit(int valueBytes) {
+    var pairs = new ArrayList<KvPair>();
+    for (int i = 100; i < 300; i++) {
+      var value = "v".repeat(i == 250 ? 20_000 : valueBytes + i % 7);
+      put("k" + i, value);
+      pairs.add(pair("k" + i, value));
+    }
+    for (int limit : List.of(3, 4, 63, 64, 65, 128, 199, 200, 201)) {
+      assertThat(scan(RawScanRequest.newBuilder().setStartKey(bytes("k")).setLimit(limit)))
+          .isEqualTo(pairs.subList(0, Math.min(limit, pairs.size())));
+    }
   }
 
   @Test

@@ -4,6 +4,7 @@ import static dev.cairn.server.grpc.GrpcTestServer.bytes;
 import static dev.cairn.server.grpc.GrpcTestServer.context;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Collections;
 import kvproto.errorpb.Error;
 import kvproto.kvrpcpb.BatchGetRequest;
 import kvproto.kvrpcpb.BufferBatchGetRequest;
@@ -19,6 +20,8 @@ import kvproto.kvrpcpb.ScanRequest;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Removing a replica deletes its files under open snapshots. A read that overlaps the removal must
 /// return a Region error instead of the pairs that were left.
@@ -77,10 +80,14 @@ final class ReadDuringRemovalTest {
     assertRemoved(store.client().rawChecksum(request.build()).getRegionError());
   }
 
-  @Test
-  void kvBatchGetIsRefused() {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 20})
+  void kvBatchGetIsRefused(int keys) {
     var request =
-        BatchGetRequest.newBuilder().setContext(context()).addKeys(bytes("d")).setVersion(20);
+        BatchGetRequest.newBuilder()
+            .setContext(context())
+            .addAllKeys(Collections.nCopies(keys, bytes("d")))
+            .setVersion(20);
     assertRemoved(store.client().kvBatchGet(request.build()).getRegionError());
   }
 

@@ -85,8 +85,7 @@ final class ScriptedKv implements ReplicatedKv {
     changed = error;
   }
 
-  /// Removes the replica and its files as soon as a read has taken its snapshot and begins to use
-  /// it.
+  /// Removes the replica and its files as soon as a read begins to use its snapshot or the cache.
   void removeDuringNextRead() {
     removesDuringRead = true;
   }
@@ -328,6 +327,14 @@ final class ScriptedKv implements ReplicatedKv {
     return redirect;
   }
 
+  private void removeIf(boolean isRemoved, ColumnFamily family) {
+    if (isRemoved) {
+      changed = new RegionError.RegionNotFound(REGION.id());
+      engine.flush();
+      engine.deleteFilesIn(family, REGION.range());
+    }
+  }
+
   private final class ScriptedSnapshot implements Snapshot {
     private final Snapshot snapshot;
     private final boolean isRemoved;
@@ -339,11 +346,7 @@ final class ScriptedKv implements ReplicatedKv {
     }
 
     private Snapshot afterRemoval(ColumnFamily family) {
-      if (isRemoved) {
-        changed = new RegionError.RegionNotFound(REGION.id());
-        engine.flush();
-        engine.deleteFilesIn(family, REGION.range());
-      }
+      removeIf(isRemoved, family);
       return snapshot;
     }
 
@@ -396,7 +399,14 @@ final class ScriptedKv implements ReplicatedKv {
           if (isCold.test(Key.of(key))) {
             throw new CacheMissException();
           }
+          removeIf(removesDuringRead, family);
           return super.get(family, key);
+        }
+
+        @Override
+        public Cursor cursor(ColumnFamily family, KeyRange range) {
+          removeIf(removesDuringRead, family);
+          return super.cursor(family, range);
         }
       };
     }

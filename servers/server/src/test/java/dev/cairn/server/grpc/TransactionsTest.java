@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.cairn.base.format.FormatLevel;
 import dev.cairn.engine.replicated.RegionError;
 import java.time.Duration;
+import java.util.Collections;
 import kvproto.kvrpcpb.Action;
 import kvproto.kvrpcpb.BatchGetRequest;
 import kvproto.kvrpcpb.BatchRollbackRequest;
@@ -35,6 +36,8 @@ import kvproto.kvrpcpb.TxnHeartBeatRequest;
 import kvproto.tikvpb.TikvGrpc;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class TransactionsTest {
   private static final Context CONTEXT = GrpcTestServer.context();
@@ -99,8 +102,9 @@ final class TransactionsTest {
     assertThat(client.texts(client.scan("c", 15).setLimit(0))).isEmpty();
   }
 
-  @Test
-  void aBatchGetKeepsTheRequestOrder() {
+  @ParameterizedTest
+  @ValueSource(ints = {1, 20})
+  void aBatchGetKeepsTheRequestOrder(int missingKeys) {
     client.put(10, "v", "c", "d", "e");
     client.prewrite(20, "w", "d");
     var response =
@@ -110,7 +114,7 @@ final class TransactionsTest {
                 .setVersion(30)
                 .setNeedCommitTs(true)
                 .addKeys(bytes("e"))
-                .addKeys(bytes("x"))
+                .addAllKeys(Collections.nCopies(missingKeys, bytes("x")))
                 .addKeys(bytes("d"))
                 .addKeys(bytes("c"))
                 .build());

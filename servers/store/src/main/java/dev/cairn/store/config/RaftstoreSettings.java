@@ -81,7 +81,7 @@ public record RaftstoreSettings(
     @Default("true") boolean hibernateRegions,
     @Default("0B") ByteSize capacity,
     @Default("0B") @Online(AT_ONCE) ByteSize regionSplitCheckDiff,
-    @Default("10ms") Duration proposalPauseMax) {
+    @Default("30ms") Duration proposalPauseMax) {
   /// Replaces a crashed leader within seconds.
   public static final RaftstoreSettings DEFAULT = ConfigRecords.defaults(RaftstoreSettings.class);
 

@@ -96,7 +96,7 @@ public final class StoreCluster implements AutoCloseable {
   private final InMemoryPdGateway pd = new InMemoryPdGateway();
   private final Map<Integer, Node> nodes = new TreeMap<>();
   private long raftLogBytesMax = RAFT_LOG_BYTES_DEFAULT;
-  private volatile PacingPolicy pacing = new PacingPolicy.Adaptive(TICK);
+  private volatile PacingPolicy pacing = new PacingPolicy.Adaptive(TICK, () -> 0);
 
   private record Node(
       long id, Engine engine, RaftLog log, Store store, PdGateway.CommandListener orders) {}

@@ -14,30 +14,37 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 @EnabledOnOs(OS.LINUX)
-final class BackgroundThreadsIT {
+final class ThreadPrioritiesIT {
   private static final int NICE_FIELD = 16;
+  private static final int POLICY_FIELD = 38;
 
   @Test
-  void onlyTheOptimizingCompilerAndCompactionsHaveALowerPriority() {
+  void backgroundThreadsHaveALowerPriorityAndThoseOfRequestsDoNotPreempt() {
     try (var cluster = RealCluster.withStores(0).start();
         var store = cluster.newStore("store").process()) {
       store.useJvmOptions(List.of("-XX:TieredStopAtLevel=4"));
       store.start();
-      RealCluster.awaiting("lower priorities")
-          .untilAsserted(() ->
-              assertThat(loweredThreads(Path.of("/proc/" + store.pid())))
-                  .containsExactly("C2 CompilerThre", "rocksdb:low"));
+      var process = Path.of("/proc/" + store.pid());
+      RealCluster.awaiting("the priorities")
+          .untilAsserted(() -> {
+            assertThat(threadsAboveMain(process, NICE_FIELD))
+                .containsExactly("C2 CompilerThre", "rocksdb:low");
+            assertThat(threadsAboveMain(process, POLICY_FIELD))
+                .anyMatch(name -> name.startsWith("grpc"))
+                .anyMatch(name -> name.matches("store-.*-poll.*"))
+                .doesNotContain("VM Thread");
+          });
     }
   }
 
-  private static Set<String> loweredThreads(Path process) throws IOException {
-    int normal = nice(Files.readString(process.resolve("stat")));
+  private static Set<String> threadsAboveMain(Path process, int field) throws IOException {
+    int normal = number(Files.readString(process.resolve("stat")), field);
     var names = new TreeSet<String>();
     try (var threads = Files.newDirectoryStream(process.resolve("task"))) {
       for (var thread : threads) {
         try {
           var stat = Files.readString(thread.resolve("stat"));
-          if (nice(stat) > normal) {
+          if (number(stat, field) > normal) {
             names.add(stat.substring(stat.indexOf('(') + 1, stat.lastIndexOf(')')));
           }
         } catch (IOException _) {
@@ -48,7 +55,7 @@ final class BackgroundThreadsIT {
     return names;
   }
 
-  private static int nice(String stat) {
-    return Integer.parseInt(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1)[NICE_FIELD]);
+  private static int number(String stat, int field) {
+    return Integer.parseInt(stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1)[field]);
   }
 }
