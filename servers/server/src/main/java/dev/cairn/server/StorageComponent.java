@@ -4,6 +4,7 @@ import dev.cairn.engine.Engine;
 import dev.cairn.engine.raftlog.RaftLog;
 import dev.cairn.engine.raftlog.segment.SegmentRaftLog;
 import dev.cairn.engine.rocks.DataFiles;
+import dev.cairn.engine.rocks.ReadCompactor;
 import dev.cairn.engine.rocks.RepairableEngine;
 import dev.cairn.engine.rocks.RocksEngine;
 import dev.cairn.engine.rocks.SlowScanCompactor;
@@ -53,6 +54,7 @@ final class StorageComponent implements AutoCloseable {
       var loop = context.unwatchedEnv().loops().open("slow-scan-compactor", context.onFatal());
       var compactor = SlowScanCompactor.start(rocks, context.env().clock(), loop);
       opened.push("slow scan compactor", compactor::close);
+      ReadCompactor.start(rocks, loop);
       probe = new EngineProbe(rocks);
       opened.push("engine probe", probe::close);
       var log =

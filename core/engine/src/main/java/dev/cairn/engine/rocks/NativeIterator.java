@@ -1,5 +1,8 @@
 package dev.cairn.engine.rocks;
 
+import static dev.cairn.engine.rocks.NativeApi.MEMORY;
+import static dev.cairn.engine.rocks.NativeApi.NEVER_BLOCKS;
+import static dev.cairn.engine.rocks.NativeApi.link;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
@@ -8,45 +11,24 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
-import java.lang.foreign.SymbolLookup;
-import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import org.rocksdb.RocksIterator;
 
 /// Reads from an iterator through RocksDB's C API, which returns pointers where JNI allocates
 /// arrays. C's `rocksdb_iterator_t` holds only the pointer that JNI uses as its handle. That layout
 /// is private, so `NativeIteratorTest` pins it.
-@SuppressWarnings("restricted") // the launcher enables native access
 final class NativeIterator {
-  /// False if the library does not export the C API, as on Windows, or native access is not
-  /// enabled.
-  static final boolean IS_AVAILABLE =
-      NativeIterator.class.getModule().isNativeAccessEnabled()
-          && ValueLayout.ADDRESS.byteSize() == Long.BYTES
-          && SymbolLookup.loaderLookup().find("rocksdb_iter_next").isPresent();
+  private static final FunctionDescriptor SLICE =
+      FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG);
+  private static final MethodHandle NEXT =
+      link("rocksdb_iter_next", FunctionDescriptor.ofVoid(JAVA_LONG));
+  private static final MethodHandle VALID =
+      link("rocksdb_iter_valid", FunctionDescriptor.of(JAVA_BYTE, JAVA_LONG), NEVER_BLOCKS);
+  private static final MethodHandle KEY = link("rocksdb_iter_key", SLICE, NEVER_BLOCKS);
+  private static final MethodHandle VALUE = link("rocksdb_iter_value", SLICE, NEVER_BLOCKS);
 
   private NativeIterator() {}
-
-  /// Linked on first use. Pointers are passed as numbers, which need no allocation.
-  private static final class Api {
-    static final MemorySegment MEMORY = MemorySegment.NULL.reinterpret(Long.MAX_VALUE);
-    static final Linker.Option NEVER_BLOCKS = Linker.Option.critical(false);
-    static final FunctionDescriptor SLICE = FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG);
-    static final MethodHandle NEXT =
-        link("rocksdb_iter_next", FunctionDescriptor.ofVoid(JAVA_LONG));
-    static final MethodHandle VALID =
-        link("rocksdb_iter_valid", FunctionDescriptor.of(JAVA_BYTE, JAVA_LONG), NEVER_BLOCKS);
-    static final MethodHandle KEY = link("rocksdb_iter_key", SLICE, NEVER_BLOCKS);
-    static final MethodHandle VALUE = link("rocksdb_iter_value", SLICE, NEVER_BLOCKS);
-
-    private static MethodHandle link(
-        String name, FunctionDescriptor type, Linker.Option... options) {
-      return Linker.nativeLinker()
-          .downcallHandle(SymbolLookup.loaderLookup().findOrThrow(name), type, options);
-    }
-  }
 
   /// See [dev.cairn.engine.Cursor#readInto]. The iterator must be valid.
   static void readInto(RocksIterator iterator, PairBuffer out, int pairsMax, int bytesMax) {
@@ -62,17 +44,17 @@ final class NativeIterator {
   }
 
   private static void copyPair(long handle, PairBuffer out) throws Throwable {
-    long key = (long) Api.KEY.invokeExact(handle, handle + Long.BYTES);
-    long value = (long) Api.VALUE.invokeExact(handle, handle + 2 * Long.BYTES);
-    int keyLength = (int) Api.MEMORY.get(JAVA_LONG, handle + Long.BYTES);
-    int valueLength = (int) Api.MEMORY.get(JAVA_LONG, handle + 2 * Long.BYTES);
+    long key = (long) KEY.invokeExact(handle, handle + Long.BYTES);
+    long value = (long) VALUE.invokeExact(handle, handle + 2 * Long.BYTES);
+    int keyLength = (int) MEMORY.get(JAVA_LONG, handle + Long.BYTES);
+    int valueLength = (int) MEMORY.get(JAVA_LONG, handle + 2 * Long.BYTES);
     int start = out.allocate(keyLength, valueLength);
-    MemorySegment.copy(Api.MEMORY, JAVA_BYTE, key, out.bytes(), start, keyLength);
-    MemorySegment.copy(Api.MEMORY, JAVA_BYTE, value, out.bytes(), start + keyLength, valueLength);
+    MemorySegment.copy(MEMORY, JAVA_BYTE, key, out.bytes(), start, keyLength);
+    MemorySegment.copy(MEMORY, JAVA_BYTE, value, out.bytes(), start + keyLength, valueLength);
   }
 
   private static boolean next(long handle) throws Throwable {
-    Api.NEXT.invokeExact(handle);
-    return (byte) Api.VALID.invokeExact(handle) != 0;
+    NEXT.invokeExact(handle);
+    return (byte) VALID.invokeExact(handle) != 0;
   }
 }

@@ -6,15 +6,12 @@ import dev.cairn.base.error.CairnException;
 import dev.cairn.base.error.ErrorCode;
 import dev.cairn.base.error.Invariant;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.Linker;
-import java.lang.foreign.SymbolLookup;
 import org.rocksdb.Cache;
 import org.rocksdb.WriteBufferManager;
 
 /// Changes memory limits through RocksDB's C API, because JNI has no methods for that. A JNI handle
 /// of these objects points to a `shared_ptr`, which is also all that their C structs hold. That
 /// layout is private, so `RocksReconfigureTest` pins it.
-@SuppressWarnings("restricted") // the launcher enables native access
 final class NativeLimits {
   private NativeLimits() {}
 
@@ -29,12 +26,8 @@ final class NativeLimits {
   }
 
   private static void call(String function, long handle, long bytes) {
-    Invariant.check(NativeIterator.IS_AVAILABLE, "RocksDB's C API is not available");
-    var setter =
-        Linker.nativeLinker()
-            .downcallHandle(
-                SymbolLookup.loaderLookup().findOrThrow(function),
-                FunctionDescriptor.ofVoid(JAVA_LONG, JAVA_LONG));
+    Invariant.check(NativeApi.IS_AVAILABLE, "RocksDB's C API is not available");
+    var setter = NativeApi.link(function, FunctionDescriptor.ofVoid(JAVA_LONG, JAVA_LONG));
     try {
       setter.invokeExact(handle, bytes);
     } catch (Throwable e) {

@@ -56,6 +56,10 @@ final class NativeOptions implements AutoCloseable {
   /// delay, repairs, restores and sequential loads would write their data twice while they run.
   private static final Duration BOTTOMMOST_DELAY = Duration.ofHours(1);
 
+  /// Drops the cached blocks of a deleted file, also if few of its blocks are cached. They would
+  /// otherwise take memory until the cache is full.
+  private static final int UNCACHE_AGGRESSIVENESS = 10_000;
+
   /// The bloom filter's share of a memtable: about 16 bits per 200-byte pair.
   private static final double MEMTABLE_FILTER_RATIO = 0.01;
 
@@ -185,7 +189,7 @@ final class NativeOptions implements AutoCloseable {
       partition(table);
     }
     return family(
-        withCompactionTriggers(name, options.settings().of(name).targetFileSizeBase().bytes()),
+        fromProperties(name, options.settings().of(name).targetFileSizeBase().bytes()),
         table,
         options,
         name);
@@ -217,7 +221,7 @@ final class NativeOptions implements AutoCloseable {
   }
 
   /// RocksJava has no setters for these options.
-  private static ColumnFamilyOptions withCompactionTriggers(ColumnFamily name, long fileBytes) {
+  private static ColumnFamilyOptions fromProperties(ColumnFamily name, long fileBytes) {
     long markedBytesMin = name == ColumnFamily.WRITE ? fileBytes / MARKED_WRITE_FILE_DIVISOR : 0;
     var properties = new Properties();
     properties.setProperty(
@@ -226,6 +230,7 @@ final class NativeOptions implements AutoCloseable {
             .formatted(DELETIONS_WINDOW, DELETIONS_IN_WINDOW, DELETIONS_RATIO, markedBytesMin));
     properties.setProperty(
         "bottommost_file_compaction_delay", Long.toString(BOTTOMMOST_DELAY.toSeconds()));
+    properties.setProperty("uncache_aggressiveness", Integer.toString(UNCACHE_AGGRESSIVENESS));
     return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(properties));
   }
 

@@ -20,8 +20,21 @@ import org.rocksdb.RocksDBException;
 /// [RangeDeletionBudget]). Only a later put into such a range depends on the order.
 final class RocksBatch implements WriteBatch {
   private static final int TRANSFER_BYTES = 256 << 10;
-  private static final ThreadLocal<ByteBuffer> TRANSFER =
-      ThreadLocal.withInitial(RocksBatch::allocateTransfer);
+  private static final ThreadLocal<Transfer> TRANSFER = ThreadLocal.withInitial(Transfer::allocate);
+
+  /// Two views of one direct buffer.
+  private record Transfer(ByteBuffer key, ByteBuffer value) {
+    /// An overloaded store can run out of direct memory. The thread then passes arrays instead.
+    static Transfer allocate() {
+      ByteBuffer buffer;
+      try {
+        buffer = ByteBuffer.allocateDirect(TRANSFER_BYTES);
+      } catch (OutOfMemoryError _) {
+        buffer = ByteBuffer.allocate(0);
+      }
+      return new Transfer(buffer, buffer.duplicate());
+    }
+  }
 
   private final ColumnFamilyHandles families;
   private final RocksErrorMapper failures;
@@ -55,28 +68,20 @@ final class RocksBatch implements WriteBatch {
   public void put(ColumnFamily family, byte[] key, ByteBuffer value) {
     int length = value.remaining();
     var transfer = TRANSFER.get();
-    if (length >= transfer.capacity() - key.length) {
+    if (length >= transfer.key.capacity() - key.length) {
       WriteBatch.super.put(family, key, value);
       return;
     }
     beforePut(family, key);
-    transfer.put(0, key).put(key.length, value, value.position(), length);
+    transfer.key.clear().put(key).flip();
+    transfer.value.clear().put(key.length, value, value.position(), length);
+    transfer.value.position(key.length).limit(key.length + length);
     try {
-      batch.put(
-          families.of(family), transfer.slice(0, key.length), transfer.slice(key.length, length));
+      batch.put(families.of(family), transfer.key, transfer.value);
     } catch (RocksDBException e) {
       throw failures.of("add a value to a batch", e);
     }
     count++;
-  }
-
-  /// An overloaded store can run out of direct memory. The thread then passes arrays instead.
-  private static ByteBuffer allocateTransfer() {
-    try {
-      return ByteBuffer.allocateDirect(TRANSFER_BYTES);
-    } catch (OutOfMemoryError _) {
-      return ByteBuffer.allocate(0);
-    }
   }
 
   private void beforePut(ColumnFamily family, byte[] key) {

@@ -140,7 +140,7 @@ final class RocksCursor implements Cursor {
 
   @Override
   public boolean readInto(PairBuffer out, int pairsMax, int bytesMax) {
-    if (!NativeIterator.IS_AVAILABLE) {
+    if (!NativeApi.IS_AVAILABLE) {
       return Cursor.super.readInto(out, pairsMax, bytesMax);
     }
     checkValid();

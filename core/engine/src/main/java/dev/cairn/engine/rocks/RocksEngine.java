@@ -539,7 +539,7 @@ public final class RocksEngine implements Engine {
   /// Whether [#reconfigure] can change the sizes of the block cache and of all memtables. That
   /// needs RocksDB's C API, which is missing on Windows and without native access.
   public static boolean canResizeMemory() {
-    return NativeIterator.IS_AVAILABLE;
+    return NativeApi.IS_AVAILABLE;
   }
 
   /// Applies what an open engine can change: the sizes of its own block cache, of memtables, files
@@ -568,6 +568,14 @@ public final class RocksEngine implements Engine {
       NativeLimits.setCapacity(cache.cache(), wanted.blockCacheBytes());
     }
     options = wanted;
+  }
+
+  /// Makes RocksDB compact level 0 from one file on, or again from the configured number.
+  void compactLevel0Eagerly(ColumnFamily family, boolean isEager) throws RocksDBException {
+    int files = isEager ? 1 : options.settings().of(family).level0FileNumCompactionTrigger();
+    db.setOptions(
+        families.of(family),
+        MutableColumnFamilyOptions.builder().setLevel0FileNumCompactionTrigger(files).build());
   }
 
   /// Pauses or resumes the automatic and manual compactions of a column family.

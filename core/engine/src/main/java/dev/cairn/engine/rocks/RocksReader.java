@@ -47,6 +47,9 @@ final class RocksReader implements Reads, AutoCloseable {
 
   @Override
   public byte @Nullable [] get(ColumnFamily family, byte[] key) {
+    if (tier == ReadTier.BLOCK_CACHE_TIER && NativeApi.IS_AVAILABLE) {
+      return NativeCachedGet.get(db, families.of(family), options, key);
+    }
     try {
       return db.get(families.of(family), options, key);
     } catch (RocksDBException e) {

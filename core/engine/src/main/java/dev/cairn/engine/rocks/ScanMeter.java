@@ -45,6 +45,7 @@ final class ScanMeter {
   private @Nullable Thread thread;
   private long before;
   private long wasted;
+  private long steps;
   private byte[] position = {};
   private byte @Nullable [] lowest;
   private byte[] highest = {};
@@ -80,6 +81,7 @@ final class ScanMeter {
   }
 
   void afterMoves(Move move, int count, RocksIterator iterator, boolean valid) {
+    steps += count;
     long excess = comparisons() - before - (long) count * move.allowance;
     if (excess > 0) {
       wasted += excess;
@@ -105,8 +107,9 @@ final class ScanMeter {
     }
   }
 
-  /// Reports the cursor if it was slow.
+  /// Reports the cursor's steps, and its range if it was slow.
   void finish() {
+    reports.steps(family).add(steps);
     if (wasted >= REPORTED_MIN && lowest != null) {
       var range = new KeyRange(Key.of(lowest), Key.of(highest).next());
       reports.add(new SlowScans.Range(family, range, wasted));

@@ -6,9 +6,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.Nullable;
 
-/// The ranges in which cursors have wasted the most work on deleted data. Thread-safe.
+/// What cursors report: their steps, and the ranges in which they have wasted the most work on
+/// deleted data. Thread-safe.
 final class SlowScans {
   private static final int RANGES_MAX = 64;
 
@@ -32,12 +36,18 @@ final class SlowScans {
   }
 
   private final List<Range> ranges = new ArrayList<>();
+  private final Map<ColumnFamily, LongAdder> steps = new ConcurrentHashMap<>();
   private long wasted;
   private volatile Runnable listener = () -> {};
 
   /// Calls `listener` on the reader's thread after each report. It must not block.
   void onReport(Runnable listener) {
     this.listener = listener;
+  }
+
+  /// The moves of all closed cursors since the engine was opened.
+  LongAdder steps(ColumnFamily family) {
+    return steps.computeIfAbsent(family, _ -> new LongAdder());
   }
 
   void add(Range report) {

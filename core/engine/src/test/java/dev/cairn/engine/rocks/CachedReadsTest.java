@@ -9,6 +9,7 @@ import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Engine;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,24 @@ final class CachedReadsTest {
       assertThat(engine.get(FAMILY, key(0))).hasSize(3);
       assertThat(engine.cached().get(FAMILY, key(0))).hasSize(3);
       assertThat(engine.cached().get(FAMILY, key(1))).isNull();
+    }
+  }
+
+  @Test
+  void aHitReturnsTheExactValueOfItsColumnFamily(@TempDir Path directory) {
+    var random = new SplittableRandom(1);
+    try (var engine = RocksEngine.open(directory, RocksOptions.withoutWal())) {
+      for (int length : new int[] {0, 1, 300, 1 << 20}) {
+        byte[] value = new byte[length];
+        random.nextBytes(value);
+        byte[] key = Arrays.copyOf(key(length), 4 + length % 1_000);
+        try (var batch = engine.batch()) {
+          batch.put(ColumnFamily.WRITE, key, value);
+          engine.write(batch);
+        }
+        assertThat(engine.cached().get(ColumnFamily.WRITE, key)).isEqualTo(value);
+        assertThat(engine.cached().get(ColumnFamily.LOCK, key)).isNull();
+      }
     }
   }
 

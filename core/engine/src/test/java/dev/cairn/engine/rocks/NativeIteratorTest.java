@@ -22,7 +22,7 @@ final class NativeIteratorTest {
     var random = new Random(1);
     var expected = new TreeMap<Key, Key>();
     try (var engine = RocksEngine.open(directory.resolve("db"), RocksOptions.withoutWal())) {
-      assertThat(NativeIterator.IS_AVAILABLE).isEqualTo(!OS.WINDOWS.isCurrentOs());
+      assertThat(NativeApi.IS_AVAILABLE).isEqualTo(!OS.WINDOWS.isCurrentOs());
       for (int i = 0; i < 1000; i++) {
         var key = Key.of("k" + random.nextInt(900));
         byte[] value = new byte[i % 100 == 1 ? 50_000 : i % 40];
