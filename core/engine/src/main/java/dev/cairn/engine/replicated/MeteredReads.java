@@ -72,7 +72,7 @@ class MeteredReads implements Reads {
 
     private boolean onMove(boolean isValid) {
       isKeyCounted = false;
-      memory.onMove();
+      memory.onMoves(1);
       return isValid;
     }
 
@@ -136,7 +136,9 @@ class MeteredReads implements Reads {
     @Override
     public boolean readInto(PairBuffer out, int pairsMax, int bytesMax) {
       int before = out.usedBytes();
+      int first = out.size();
       boolean isValid = cursor.readInto(out, pairsMax, bytesMax);
+      memory.onMoves(out.size() - first - 1);
       memory.onLoad(out.usedBytes() - before);
       return onMove(isValid);
     }

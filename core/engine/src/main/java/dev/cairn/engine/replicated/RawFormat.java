@@ -97,8 +97,13 @@ public enum RawFormat {
 
   /// The user's value, without the metadata.
   public byte[] value(byte[] stored) {
-    int length = stored.length - metaBytes(stored);
+    int length = valueLength(stored);
     return length == stored.length ? stored : Arrays.copyOf(stored, length);
+  }
+
+  /// The length of the user's value, with which `stored` begins.
+  public int valueLength(byte[] stored) {
+    return stored.length - metaBytes(stored);
   }
 
   /// The expiry time, or [#NEVER].

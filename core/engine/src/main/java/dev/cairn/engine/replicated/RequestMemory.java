@@ -165,8 +165,10 @@ public abstract class RequestMemory {
     }
   }
 
-  final void onMove() {
-    if (++moves % MOVES_PER_CHECK == 0) {
+  final void onMoves(int count) {
+    moves += count;
+    if (moves >= MOVES_PER_CHECK) {
+      moves = 0;
       checkStop.run();
     }
   }

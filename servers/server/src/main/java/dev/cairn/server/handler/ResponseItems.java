@@ -13,7 +13,7 @@ import java.util.List;
 /// instead of being truncated. Not thread-safe.
 public final class ResponseItems<T extends MessageLite> {
   /// Leaves room for the framing, and bounds the number of items.
-  private static final long ITEM_OVERHEAD_BYTES = 56;
+  static final long ITEM_OVERHEAD_BYTES = 56;
 
   private final RequestMemory memory;
   private final long bytesMax;

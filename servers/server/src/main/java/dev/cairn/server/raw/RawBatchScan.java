@@ -107,7 +107,9 @@ final class RawBatchScan extends NamedHandler<RawBatchScanRequest, RawBatchScanR
           scan.run(view, snapshot, family, rules.hidesTxnData(), sink);
         }
         remover.remove(request.getContext(), family, sink.expired());
-        return RawBatchScanResponse.newBuilder().addAllKvs(sink.pairs()).build();
+        return RawBatchScanResponse.newBuilder()
+            .setUnknownFields(sink.pairs().asField(RawBatchScanResponse.KVS_FIELD_NUMBER))
+            .build();
       }
     }
 

@@ -2,7 +2,6 @@ package dev.cairn.server.raw;
 
 import dev.cairn.base.bytes.Crc64;
 import dev.cairn.engine.ColumnFamily;
-import dev.cairn.engine.Cursor;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.engine.replicated.RequestMemory;
 import dev.cairn.server.error.ErrorMapper;
@@ -94,12 +93,17 @@ final class RawChecksum extends NamedHandler<RawChecksumRequest, RawChecksumResp
     }
 
     @Override
-    public boolean accept(byte[] key, Cursor cursor) {
-      byte[] stored = cursor.value();
+    public boolean accept(byte[] key, ScannedPairs pair) {
+      byte[] stored = pair.value();
       if (rules.format().isLive(stored, nowSeconds)) {
         add(rules.clientKey(key), rules.format().value(stored));
       }
       return true;
+    }
+
+    @Override
+    public int valuesWanted() {
+      return Integer.MAX_VALUE;
     }
 
     @Override

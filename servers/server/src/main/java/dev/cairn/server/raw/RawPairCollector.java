@@ -1,12 +1,10 @@
 package dev.cairn.server.raw;
 
-import dev.cairn.engine.Cursor;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RequestMemory;
 import dev.cairn.mvcc.read.RawPairScan;
 import dev.cairn.rpc.channel.WireBytes;
-import dev.cairn.server.handler.ResponseItems;
-import java.util.List;
+import dev.cairn.server.handler.EncodedPairs;
 import kvproto.kvrpcpb.KvPair;
 
 /// Collects the unexpired pairs of a raw scan, within a limit per range. Not thread-safe.
@@ -17,13 +15,13 @@ final class RawPairCollector implements RawRangeScan.Sink {
   private final long nowSeconds;
   private final int limit;
   private final boolean keyOnly;
-  private final ResponseItems<KvPair> pairs;
+  private final EncodedPairs pairs;
   private final ExpiredPairRemover.Skipped expired;
   private int remaining;
   private long bytes;
 
   RawPairCollector(RawRules rules, int limit, boolean keyOnly, RequestMemory memory) {
-    this.pairs = new ResponseItems<>(memory, rules.responseBytesMax());
+    this.pairs = new EncodedPairs(memory, rules.responseBytesMax());
     this.rules = rules;
     this.nowSeconds = rules.nowSeconds();
     this.expired = new ExpiredPairRemover.Skipped(nowSeconds);
@@ -38,13 +36,20 @@ final class RawPairCollector implements RawRangeScan.Sink {
   }
 
   @Override
-  public boolean accept(byte[] key, Cursor cursor) {
-    if (rules.format() == RawFormat.V1) {
-      add(key, keyOnly ? EMPTY : cursor.value());
+  public boolean accept(byte[] key, ScannedPairs pair) {
+    var format = rules.format();
+    if (format == RawFormat.V1 && keyOnly) {
+      pairs.add(key, EMPTY, 0);
+      count(key, 0);
+    } else if (format == RawFormat.V1) {
+      count(key, pair.addTo(pairs, key));
     } else {
-      byte[] stored = cursor.value();
-      if (rules.format().isLive(stored, nowSeconds)) {
-        add(rules.clientKey(key), keyOnly ? EMPTY : rules.format().value(stored));
+      byte[] stored = pair.value();
+      if (format.isLive(stored, nowSeconds)) {
+        byte[] clientKey = rules.clientKey(key);
+        int length = keyOnly ? 0 : format.valueLength(stored);
+        pairs.add(clientKey, stored, length);
+        count(clientKey, length);
       } else if (!expired.isFull()) {
         expired.add(key);
       }
@@ -70,18 +75,19 @@ final class RawPairCollector implements RawRangeScan.Sink {
     return remaining > 0;
   }
 
-  private void add(byte[] key, byte[] value) {
-    add(KvPair.newBuilder(), key, value);
+  private void add(KvPair.Builder pair, byte[] key, byte[] value) {
+    pairs.add(pair.setKey(WireBytes.wrap(key)).setValue(WireBytes.wrap(value)).build());
+    count(key, value.length);
   }
 
-  private void add(KvPair.Builder pair, byte[] key, byte[] value) {
-    pair.setKey(WireBytes.wrap(key));
-    bytes += (long) key.length + value.length;
-    if (value.length > 0) {
-      pair.setValue(WireBytes.wrap(value));
-    }
-    pairs.add(pair.build());
+  private void count(byte[] key, int valueLength) {
+    bytes += (long) key.length + valueLength;
     remaining--;
+  }
+
+  @Override
+  public int valuesWanted() {
+    return keyOnly ? 0 : remaining;
   }
 
   @Override
@@ -93,7 +99,7 @@ final class RawPairCollector implements RawRangeScan.Sink {
     return expired;
   }
 
-  List<KvPair> pairs() {
-    return pairs.list();
+  EncodedPairs pairs() {
+    return pairs;
   }
 }

@@ -3,7 +3,6 @@ package dev.cairn.server.raw;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.engine.ColumnFamily;
-import dev.cairn.engine.Cursor;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.Region;
@@ -46,19 +45,15 @@ record RawRangeScan(ScanRange range) {
     var to = part.end();
     try (var cursor = reads.cursor(family, part);
         var txnValues = new TxnValues(reads, view.region().range())) {
-      boolean more = range.reverse() ? cursor.seekToLast() : cursor.seekToFirst();
-      while (more) {
-        byte[] key = cursor.key();
+      var pairs = new ScannedPairs(cursor, range.reverse());
+      while (pairs.next(sink.valuesWanted())) {
+        byte[] key = pairs.key();
         boolean isHidden = hidesTxnData && txnValues.contains(family, key);
-        if (!(isHidden ? sink.skip(cursor) : sink.accept(key, cursor))) {
+        if (!(isHidden ? sink.skip(pairs) : sink.accept(key, pairs))) {
+          from = range.reverse() ? Key.of(key) : from;
+          to = range.reverse() ? to : Key.of(key);
           break;
         }
-        more = range.reverse() ? cursor.previous() : cursor.next();
-      }
-      if (more && range.reverse()) {
-        from = Key.of(cursor.key());
-      } else if (more) {
-        to = Key.of(cursor.key());
       }
     }
     view.countRead(from, to, sink.bytes() - before);
@@ -83,13 +78,16 @@ record RawRangeScan(ScanRange range) {
 
   /// Receives the scanned pairs.
   interface Sink {
-    /// Consumes the pair at the cursor, whose key is `key`. Returning false ends the scan.
-    boolean accept(byte[] key, Cursor cursor);
+    /// Consumes the current pair, whose key is `key`. Returning false ends the scan.
+    boolean accept(byte[] key, ScannedPairs pair);
 
-    /// Notes that the pair at the cursor is hidden. Returning false ends the scan.
-    default boolean skip(Cursor cursor) {
+    /// Notes that the current pair is hidden. Returning false ends the scan.
+    default boolean skip(ScannedPairs pair) {
       return true;
     }
+
+    /// How many more values it will read if the range has them.
+    int valuesWanted();
 
     /// The bytes consumed so far.
     long bytes();

@@ -78,7 +78,9 @@ final class RawScan extends NamedHandler<RawScanRequest, RawScanResponse> {
           scan.run(view, snapshot, family, rules.hidesTxnData(), sink);
         }
         remover.remove(request.getContext(), family, sink.expired());
-        return response.addAllKvs(sink.pairs()).build();
+        return response
+            .setUnknownFields(sink.pairs().asField(RawScanResponse.KVS_FIELD_NUMBER))
+            .build();
       }
     }
 

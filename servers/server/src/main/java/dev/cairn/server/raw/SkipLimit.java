@@ -1,7 +1,6 @@
 package dev.cairn.server.raw;
 
 import com.google.protobuf.ByteString;
-import dev.cairn.engine.Cursor;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -21,17 +20,22 @@ final class SkipLimit implements RawRangeScan.Sink {
   }
 
   @Override
-  public boolean accept(byte[] key, Cursor cursor) {
-    return sink.accept(key, cursor);
+  public boolean accept(byte[] key, ScannedPairs pair) {
+    return sink.accept(key, pair);
   }
 
   @Override
-  public boolean skip(Cursor cursor) {
-    skippedBytes += cursor.valueLength();
+  public boolean skip(ScannedPairs pair) {
+    skippedBytes += pair.valueLength();
     if (++skippedPairs == PAIRS_MAX || skippedBytes >= BYTES_MAX) {
-      resumeAfter = ByteString.copyFrom(cursor.key());
+      resumeAfter = ByteString.copyFrom(pair.key());
     }
     return resumeAfter == null;
+  }
+
+  @Override
+  public int valuesWanted() {
+    return sink.valuesWanted();
   }
 
   @Override

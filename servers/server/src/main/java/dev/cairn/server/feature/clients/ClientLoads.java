@@ -2,6 +2,7 @@ package dev.cairn.server.feature.clients;
 
 import com.google.protobuf.Message;
 import dev.cairn.base.env.Clock;
+import dev.cairn.server.handler.EncodedPairs;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -88,8 +89,9 @@ final class ClientLoads {
   private static long scannedKeys(Message response) {
     return switch (response) {
       case ScanResponse scan -> scan.getPairsCount();
-      case RawScanResponse scan -> scan.getKvsCount();
-      case RawBatchScanResponse scan -> scan.getKvsCount();
+      case RawScanResponse scan -> EncodedPairs.count(scan, RawScanResponse.KVS_FIELD_NUMBER);
+      case RawBatchScanResponse scan ->
+          EncodedPairs.count(scan, RawBatchScanResponse.KVS_FIELD_NUMBER);
       case RawChecksumResponse checksum -> checksum.getTotalKvs();
       case Response query -> query.getExecDetailsV2().getScanDetailV2().getProcessedVersions();
       default -> 0;
