@@ -205,6 +205,11 @@ public final class TxnScheduler {
     }
 
     @Override
+    public long latestWriteTs(Key key) {
+      return latestWriteCache.latestWriteTs(key);
+    }
+
+    @Override
     public @Nullable KeyError checkSafePoint(Key key, long timestamp) {
       return SafePointCheck.key(view, key, timestamp);
     }

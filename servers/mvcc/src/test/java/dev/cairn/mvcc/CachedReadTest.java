@@ -50,6 +50,40 @@ final class CachedReadTest {
     region.readAt(at(60)).finds("a", "1");
   }
 
+  private String valueForUpdate(long startMillis) {
+    var response =
+        region
+            .txn(at(startMillis))
+            .lockForUpdate(lock -> lock.setReturnValues(true).setWaitTimeout(-1), "a")
+            .get();
+    assertThat(response.getErrorsList()).isEmpty();
+    return response.getValues(0).toStringUtf8();
+  }
+
+  @Test
+  void aPessimisticLockSeesTheLatestCommit() {
+    commits("1", 20, 30);
+    commits("2", 40, 50);
+    assertThat(region.txn(at(45)).lockError("a")).contains("conflict");
+    assertThat(valueForUpdate(60)).isEqualTo("2");
+  }
+
+  @Test
+  void aPessimisticLockFallsBackWhenTheCachedRecordIsMissing() {
+    commits("1", 20, 30);
+    commits("2", 40, 50);
+    byte[] newest = StoredKeys.version(SingleRegionStore.stored("a"), at(50));
+    region.kv.put(List.of(new Mutation.Delete(ColumnFamily.WRITE, newest)));
+    assertThat(valueForUpdate(60)).isEqualTo("1");
+  }
+
+  @Test
+  void aRollbackHidesNothingFromAPessimisticLock() {
+    commits("1", 20, 30);
+    region.txn(at(40)).rollsBack("a");
+    assertThat(valueForUpdate(60)).isEqualTo("1");
+  }
+
   @Test
   void aRollbackHidesNothing() {
     commits("1", 20, 30);

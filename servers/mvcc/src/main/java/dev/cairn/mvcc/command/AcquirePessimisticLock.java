@@ -265,7 +265,7 @@ public final class AcquirePessimisticLock implements Command<PessimisticLockResp
   /// Other holders may have committed after `for_update_ts`. Async commit and 1PC must choose a
   /// later ts, or readers would follow the last change in those records past the new value.
   private static Lock upgrade(MvccTxn txn, Key key, Lock holder) {
-    var newest = txn.reader().seekWrite(key, Timestamps.MAX);
+    var newest = txn.latestWrite(key);
     var lock = holder;
     if (newest != null && Timestamps.isAfter(newest.commitTs(), holder.forUpdateTs())) {
       long minCommitTs = Timestamps.max(holder.minCommitTs(), newest.commitTs() + 1);
@@ -276,7 +276,7 @@ public final class AcquirePessimisticLock implements Command<PessimisticLockResp
   }
 
   private Result acquire(MvccTxn txn, Key key, boolean mustNotExist, boolean shared) {
-    var newest = txn.reader().seekWrite(key, Timestamps.MAX);
+    var newest = txn.latestWrite(key);
     var conflicting =
         newest != null && Timestamps.isAfter(newest.commitTs(), request.getForUpdateTs())
             ? newest
@@ -287,8 +287,8 @@ public final class AcquirePessimisticLock implements Command<PessimisticLockResp
     if (newest != null && wasRolledBack(txn, key, newest)) {
       return new Result.Failed(KeyErrors.pessimisticLockRolledBack(key, request.getStartVersion()));
     }
-    boolean needsValue = newest != null && (mustNotExist || conflicting != null || needsRead());
-    var change = needsValue ? txn.reader().getPutOrDelete(key, Timestamps.MAX) : null;
+    boolean needsValue = mustNotExist || conflicting != null || needsRead();
+    var change = needsValue && newest != null ? txn.reader().latestPutOrDelete(key, newest) : null;
     boolean exists = change != null && change.isPut();
     boolean skipLock = request.getLockOnlyIfExists() && !exists;
     if (conflicting != null && (skipLock || (mustNotExist && exists))) {

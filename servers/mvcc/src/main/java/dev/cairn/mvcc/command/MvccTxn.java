@@ -1,12 +1,14 @@
 package dev.cairn.mvcc.command;
 
 import dev.cairn.base.bytes.Key;
+import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.replicated.Mutation;
 import dev.cairn.engine.replicated.RequestMemory;
 import dev.cairn.mvcc.concurrency.WaiterManager;
 import dev.cairn.mvcc.read.ConcurrencyManager;
 import dev.cairn.mvcc.read.MvccReader;
+import dev.cairn.mvcc.read.Version;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.SharedLock;
 import dev.cairn.mvcc.record.StoredKeys;
@@ -60,6 +62,9 @@ public final class MvccTxn {
     /// Whether the key has no write record at or after `timestamp`; false if unknown.
     boolean hasNoWriteSince(Key key, long timestamp);
 
+    /// An upper bound on the ts of the key's write records; 0 if unknown.
+    long latestWriteTs(Key key);
+
     /// See [SafePointCheck#key].
     @Nullable KeyError checkSafePoint(Key key, long timestamp);
 
@@ -102,6 +107,16 @@ public final class MvccTxn {
 
   boolean hasNoWriteSince(Key key, long timestamp) {
     return memoryState.hasNoWriteSince(key, timestamp);
+  }
+
+  /// The key's newest write record of any kind, or null. It does not position the reader's cursor.
+  @Nullable Version latestWrite(Key key) {
+    long cachedTs = memoryState.latestWriteTs(key);
+    long loaded = memory.loadedBytes();
+    var version = cachedTs == 0 ? null : reader.getWriteAt(key, cachedTs);
+    // Like the records that a seek passes, it is no part of the response.
+    memory.dropLoadsSince(loaded);
+    return version != null ? version : reader.seekWrite(key, Timestamps.MAX);
   }
 
   @Nullable KeyError checkSafePoint(Key key, long timestamp) {

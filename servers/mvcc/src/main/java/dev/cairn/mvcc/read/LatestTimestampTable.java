@@ -2,6 +2,7 @@ package dev.cairn.mvcc.read;
 
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.tso.Timestamps;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.Stream;
 
@@ -34,6 +35,7 @@ final class LatestTimestampTable {
 
   private final Object[] locks = Stream.generate(Object::new).limit(LOCKS).toArray();
   private final AtomicLongArray words;
+  private final AtomicInteger entries = new AtomicInteger();
   private final int rows;
   private final long baseTs;
 
@@ -61,6 +63,9 @@ final class LatestTimestampTable {
       long entry = words.get(slot);
       if (entry == 0 || matches(entry, hash)) {
         words.setRelease(slot, Math.max(entry & TIME_MASK, time) | tag(hash));
+        if (entry == 0) {
+          entries.incrementAndGet();
+        }
         return;
       }
       if ((entry & TIME_MASK) < (words.get(oldest) & TIME_MASK)) {
@@ -72,6 +77,15 @@ final class LatestTimestampTable {
     if (time > evicted) {
       words.setRelease(oldest, time | tag(hash));
     }
+  }
+
+  /// Up to here, about one key in a hundred is evicted.
+  boolean isHalfFull() {
+    return entries.get() >= rows * (ROW_WORDS - 1) / 2;
+  }
+
+  long bytes() {
+    return (long) rows * ROW_BYTES;
   }
 
   /// An upper bound on the key's latest timestamp; 0 if it has none.

@@ -6,7 +6,6 @@ import dev.cairn.base.tso.Timestamps;
 import dev.cairn.mvcc.record.StoredKeys;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
 
 /// Caches the ts of each key's latest write record. Reads use it for a point lookup instead of a
 /// seek through every file, and writes use it to skip conflict checks.
@@ -17,12 +16,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// One per store; thread-safe.
 public final class LatestWriteCache {
-  private final long startedTs;
   private final long bytesMax;
-
-  /// Allocated on the first record, since many stores have no transactions.
-  private volatile @Nullable LatestTimestampTable latest;
-
+  private final GrowingTimestampTable latest;
   private volatile boolean isLoaded;
 
   /// An upper bound on the records that were not loaded.
@@ -35,8 +30,8 @@ public final class LatestWriteCache {
   /// @param now PD's timestamp to within a year; the local clock is good enough
   /// @param bytesMax table size limit; about eight bytes per key
   public LatestWriteCache(long now, long bytesMax) {
-    this.startedTs = now;
     this.bytesMax = bytesMax;
+    this.latest = new GrowingTimestampTable(bytesMax, now);
   }
 
   /// Records a key of the `write` column family. Must be called for every put before it becomes
@@ -44,10 +39,8 @@ public final class LatestWriteCache {
   public void onWrite(byte[] version) {
     if (version.length >= Long.BYTES) {
       long timestamp = StoredKeys.timestamp(version);
-      var current = latest;
-      var table = current == null ? newTable() : current;
       var key = StoredKeys.key(version);
-      table.add(key, timestamp);
+      latest.add(key, timestamp);
       if (Timestamps.isAfter(timestamp, highestTs.get()) && MemComparable.isEncoded(key.bytes())) {
         highestTs.accumulateAndGet(timestamp, Timestamps::max);
       }
@@ -56,7 +49,7 @@ public final class LatestWriteCache {
 
   /// About how many keys fit with few evictions.
   public long capacity() {
-    return bytesMax / Long.BYTES * 3 / 4;
+    return bytesMax / Long.BYTES * 2 / 3;
   }
 
   /// An upper bound on the ts of all transactional records; empty until the cache is loaded.
@@ -77,20 +70,6 @@ public final class LatestWriteCache {
     markLoadedAbove(0);
   }
 
-  private synchronized LatestTimestampTable newTable() {
-    var current = latest;
-    if (current == null) {
-      current = new LatestTimestampTable(bytesMax, startedTs);
-      latest = current;
-    }
-    return current;
-  }
-
-  private long lookUp(Key key) {
-    var current = latest;
-    return current == null ? 0 : current.upperBound(key);
-  }
-
   /// An upper bound on the ts of the key's records readable before this call, or 0 if unknown.
   public long latestWriteTs(Key key) {
     // Read the flag and the bound first: they say how complete the table is.
@@ -98,13 +77,14 @@ public final class LatestWriteCache {
       return 0;
     }
     long bound = unloadedTs;
-    long found = lookUp(key);
+    long found = latest.upperBound(key);
     return Timestamps.isBefore(found, bound) ? 0 : found;
   }
 
   /// Whether all records of the key readable before this call are older than `timestamp`; false if
   /// unknown.
   public boolean hasNoWriteSince(Key key, long timestamp) {
-    return isLoaded && Timestamps.isAfter(timestamp, Timestamps.max(unloadedTs, lookUp(key)));
+    return isLoaded
+        && Timestamps.isAfter(timestamp, Timestamps.max(unloadedTs, latest.upperBound(key)));
   }
 }

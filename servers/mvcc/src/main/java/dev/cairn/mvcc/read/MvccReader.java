@@ -50,7 +50,7 @@ public final class MvccReader implements AutoCloseable {
   }
 
   /// The key's write record at exactly `timestamp`, or null.
-  @Nullable Version getWriteAt(Key key, long timestamp) {
+  public @Nullable Version getWriteAt(Key key, long timestamp) {
     byte[] versionKey = StoredKeys.version(key, timestamp);
     byte[] found = reads.get(ColumnFamily.WRITE, versionKey);
     return found == null ? null : new Version(timestamp, WriteRecord.decode(versionKey, found));
@@ -93,7 +93,13 @@ public final class MvccReader implements AutoCloseable {
     return newest == null ? null : getPutOrDelete(writeCursor(), newest, key, timestamp);
   }
 
-  /// The same, with the cursor on `from`, which may be any version of the key.
+  /// The newest put or delete, or null, of a key whose newest record is `newest`.
+  public @Nullable Version latestPutOrDelete(Key key, Version newest) {
+    return newest.isChangeAt(Timestamps.MAX) ? newest : getPutOrDelete(key, Timestamps.MAX);
+  }
+
+  /// Like [#getPutOrDelete(Key, long)], with the cursor on `from`, which may be any version of the
+  /// key.
   static @Nullable Version getPutOrDelete(Cursor cursor, Version from, Key key, long timestamp) {
     // Never return a change older than a record's last-change ts: if that change is missing, GC has
     // deleted it.

@@ -99,11 +99,7 @@ public final class PointGetter implements AutoCloseable {
       return null;
     }
     var version = reader.getWriteAt(key, cachedTs);
-    return version != null
-            && version.record().kind().isChange()
-            && version.record().isValidAt(options.timestamp())
-        ? version
-        : null;
+    return version != null && version.isChangeAt(options.timestamp()) ? version : null;
   }
 
   /// The result that a lock determines, or null if the read ignores it.

@@ -13,6 +13,11 @@ public record Version(long commitTs, WriteRecord record) {
     return new Version(0, WriteRecord.of(kind, lock.startTs(), null));
   }
 
+  /// Whether it is a put or delete that a read at `timestamp` may use.
+  boolean isChangeAt(long timestamp) {
+    return record.kind().isChange() && record.isValidAt(timestamp);
+  }
+
   public boolean isPut() {
     return record.kind() == WriteRecord.Kind.PUT;
   }
