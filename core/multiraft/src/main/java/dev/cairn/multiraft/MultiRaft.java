@@ -90,8 +90,9 @@ public final class MultiRaft<C, R> implements AutoCloseable {
           round.end();
           pacer.endRound();
         };
-    return new PollerThread<>(
-        loop, new Poller<>(loop, delay, metrics, endOfRound), round::add, pacer);
+    var poller = new Poller<GroupInput<C, R>>(loop, delay, metrics, endOfRound);
+    pacer.onResume(poller::wake);
+    return new PollerThread<>(loop, poller, round::add, pacer);
   }
 
   /// Submits the log writes of a poller's round as one batch, then wakes the apply workers. The log
@@ -171,6 +172,21 @@ public final class MultiRaft<C, R> implements AutoCloseable {
     return actor != null && tryPost(actor, new GroupInput.Command<>(command));
   }
 
+  /// Like [#trySend], for a write that would wait for the end of a [ProposalPacer]'s pause anyway.
+  /// It does not wake the poller before that.
+  public boolean trySendPaced(long group, C command) {
+    var actor = actors.get(group);
+    if (actor == null || !tryAdd(actor, new GroupInput.Command<>(command))) {
+      return false;
+    }
+    // Only now, so that a pause which ends later finds the write.
+    var thread = pollerOf(group);
+    if (!thread.pacer().isPaused()) {
+      thread.poller().wake();
+    }
+    return true;
+  }
+
   /// Sends a command that must not be dropped. Returns false if the group is not open.
   public boolean send(long group, C command) {
     var actor = actors.get(group);
@@ -210,7 +226,14 @@ public final class MultiRaft<C, R> implements AutoCloseable {
   }
 
   private boolean tryPost(GroupActor<C, R> actor, GroupInput<C, R> input) {
-    boolean queued = actor.mailbox().tryPost(input, config.mailboxCapacity());
+    return countIfFull(actor, actor.mailbox().tryPost(input, config.mailboxCapacity()));
+  }
+
+  private boolean tryAdd(GroupActor<C, R> actor, GroupInput<C, R> input) {
+    return countIfFull(actor, actor.mailbox().tryAdd(input, config.mailboxCapacity()));
+  }
+
+  private boolean countIfFull(GroupActor<C, R> actor, boolean queued) {
     if (!queued && !actor.mailbox().isClosed()) {
       metrics.onMailboxFull();
     }

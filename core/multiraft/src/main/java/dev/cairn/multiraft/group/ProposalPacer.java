@@ -12,19 +12,30 @@ import java.util.function.LongSupplier;
 /// however few writes it carries. So after a round with many writes, the groups pause and then
 /// propose together. The [PacingPolicy] decides when that is worth the delay.
 ///
-/// Thread: the poller.
+/// Thread: the poller, except [#isPaused].
 public final class ProposalPacer {
   private final Loop loop;
   private final PacingPolicy policy;
   private final LongSupplier schedulingDelayNanos;
   private final Set<Runnable> waiting = new LinkedHashSet<>();
   private int writesInRound;
-  private boolean isPaused;
+  private Runnable onResume = () -> {};
+  private volatile boolean isPaused;
 
   public ProposalPacer(Loop loop, PacingPolicy policy, LongSupplier schedulingDelayNanos) {
     this.loop = loop;
     this.policy = policy;
     this.schedulingDelayNanos = schedulingDelayNanos;
+  }
+
+  /// Runs `action` after each pause, once [#isPaused] is false.
+  public void onResume(Runnable action) {
+    onResume = action;
+  }
+
+  /// Any thread.
+  public boolean isPaused() {
+    return isPaused;
   }
 
   /// Returns whether `writes` may be proposed now. If not, `retry` runs once when the pause ends.
@@ -54,5 +65,6 @@ public final class ProposalPacer {
     isPaused = false;
     waiting.forEach(Runnable::run);
     waiting.clear();
+    onResume.run();
   }
 }

@@ -23,19 +23,33 @@ public final class Mailbox<M> {
 
   /// Posts a message that must not be dropped, such as a response that the actor awaits.
   public void post(M message) {
-    queue.offer(message);
-    if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
-      poller.enqueue(this);
-    }
+    add(message);
+    poller.wake();
   }
 
   /// Posts a message, or returns false if `limit` are already queued or the mailbox is closed.
   public boolean tryPost(M message, int limit) {
+    boolean isQueued = tryAdd(message, limit);
+    if (isQueued) {
+      poller.wake();
+    }
+    return isQueued;
+  }
+
+  /// Like [#tryPost], but the message may wait until [Poller#wake] or another message.
+  public boolean tryAdd(M message, int limit) {
     if (closed || queue.size() >= limit) {
       return false;
     }
-    post(message);
+    add(message);
     return true;
+  }
+
+  private void add(M message) {
+    queue.offer(message);
+    if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
+      poller.enqueue(this);
+    }
   }
 
   /// Stops ticks. Late messages are still delivered, so that their senders get a response.

@@ -84,10 +84,10 @@ public final class Poller<M> {
 
   void enqueue(Mailbox<M> mailbox) {
     ready.offer(mailbox);
-    schedule();
   }
 
-  private void schedule() {
+  /// Schedules a round, unless one is scheduled. Any thread.
+  public void wake() {
     if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
       delay.onScheduled();
       loop.execute(this::runRound);
@@ -114,7 +114,7 @@ public final class Poller<M> {
     endOfRound.run();
     metrics.onReadyRound(startNanos);
     if (!ready.isEmpty()) {
-      schedule();
+      wake();
     }
   }
 }

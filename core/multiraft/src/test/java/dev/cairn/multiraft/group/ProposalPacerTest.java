@@ -29,6 +29,17 @@ final class ProposalPacerTest {
   }
 
   @Test
+  void theEndOfAPauseIsAnnouncedAlthoughNoGroupWaits() {
+    var pacer = pacer(200, 10);
+    pacer.onResume(() -> retried.add("paused: " + pacer.isPaused()));
+    assertThat(pacer.tryPass(8, first)).isTrue();
+    pacer.endRound();
+    assertThat(pacer.isPaused()).isTrue();
+    loop.runTimer();
+    assertThat(retried).containsExactly("paused: false");
+  }
+
+  @Test
   void groupsThatArriveDuringAPauseAreEachRetriedOnceWhenItEnds() {
     var pacer = pacer(200, 10);
     assertThat(pacer.tryPass(8, first)).isTrue();

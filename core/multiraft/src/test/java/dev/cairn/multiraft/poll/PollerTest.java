@@ -61,6 +61,23 @@ final class PollerTest {
   }
 
   @Test
+  void anAddedMessageWaitsForAWakeUpOrForAnotherMessage() {
+    var box = join(poller, new RecordingActor("actor"));
+    assertThat(box.tryAdd("a", 9)).isTrue();
+    loop.runReady();
+    assertThat(events).isEmpty();
+    box.post("b");
+    loop.runReady();
+    assertThat(events).startsWith("actor gets a", "actor gets b");
+
+    events.clear();
+    assertThat(box.tryAdd("c", 9)).isTrue();
+    poller.wake();
+    loop.runReady();
+    assertThat(events).startsWith("actor gets c");
+  }
+
+  @Test
   void aRoundDeliversMessagesInOrderThenEndsEachTurnAndTheRound() {
     var first = join(poller, new RecordingActor("first"));
     var second = join(poller, new RecordingActor("second"));

@@ -50,6 +50,9 @@ public record PeerServices(
   /// The back-off that a ServerIsBusy error suggests to the client.
   public static final long BUSY_BACKOFF_MILLIS = 50;
 
+  private static final RegionError MAILBOX_FULL =
+      new RegionError.ServerBusy("too many pending requests for this region", BUSY_BACKOFF_MILLIS);
+
   /// How long other stores may take to apply a split that the leader's store has applied.
   public static final int SPLIT_WAIT_TICKS = 8;
 
@@ -71,10 +74,12 @@ public record PeerServices(
 
   /// Queues a client's request for a peer. Returns ServerIsBusy if that fails, otherwise null.
   public @Nullable RegionError submit(long region, PeerMessage request) {
-    return multiRaft.trySend(region, request)
-        ? null
-        : new RegionError.ServerBusy(
-            "too many pending requests for this region", BUSY_BACKOFF_MILLIS);
+    return multiRaft.trySend(region, request) ? null : MAILBOX_FULL;
+  }
+
+  /// The same for a write that shares its log entry with others; see [MultiRaft#trySendPaced].
+  public @Nullable RegionError submitPaced(long region, PeerMessage write) {
+    return multiRaft.trySendPaced(region, write) ? null : MAILBOX_FULL;
   }
 
   /// The applied state of a Region's peer on this store, which may be a tombstone. Reads the

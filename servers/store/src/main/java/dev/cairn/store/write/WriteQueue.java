@@ -28,6 +28,8 @@ public final class WriteQueue {
   /// replicate.
   private static final long ENTRY_BYTES_TARGET = 1L << 20;
 
+  private static final long SMALL_WRITE_BYTES_MAX = ENTRY_BYTES_TARGET / 64;
+
   private final Group group;
   private final PendingProposals proposed;
   private final Supplier<WriteLoad> load;
@@ -44,6 +46,11 @@ public final class WriteQueue {
     this.load = load;
     this.group = group;
     this.proposed = new PendingProposals(metrics);
+  }
+
+  /// Whether a pause of proposals holds this write back, unless its entry happens to be full.
+  static boolean waitsForOthers(byte[] encoded) {
+    return encoded.length <= SMALL_WRITE_BYTES_MAX && !WriteCodec.needsOwnEntry(encoded);
   }
 
   /// Adds a write that was validated against the current epoch. Rejects it if it depends on a read

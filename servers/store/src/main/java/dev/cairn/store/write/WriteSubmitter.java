@@ -93,7 +93,10 @@ public final class WriteSubmitter {
             region.epoch().version(), context.readTerm(), encoded, context.stages(), callback);
     var write = new WriteMessage.Write(request);
     int bytes = encoded.length;
-    Step post = () -> services.submit(region.id(), write);
+    Step post =
+        WriteQueue.waitsForOthers(encoded)
+            ? () -> services.submitPaced(region.id(), write)
+            : () -> services.submit(region.id(), write);
     Step paced = () -> pace(flow.pacer(), FlowControl.TOO_FAST, bytes, post, callback);
     var busy =
         followerFlow.isPaced(region.id())
