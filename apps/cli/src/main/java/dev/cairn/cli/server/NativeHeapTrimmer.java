@@ -8,14 +8,15 @@ import java.lang.foreign.Linker;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Returns malloc's free memory to the system while a store is close to its memory limit.
+/// Returns malloc's free memory to the system while a store is small or close to its memory limit.
 ///
-/// glibc keeps the small blocks that the block cache has evicted, but maps memtables and large
-/// values separately, so the same part of the cache is resident twice. Trimming splits huge pages,
-/// which is why it does not run all the time.
+/// glibc keeps flushed memtables. It also keeps the small blocks that the block cache has evicted,
+/// but maps large values separately, so the same part of the cache is resident twice. Trimming
+/// splits huge pages, which is why it does not run all the time beside a large cache.
 @SuppressWarnings("restricted") // the launcher enables native access
 final class NativeHeapTrimmer {
   private static final Logger log = LoggerFactory.getLogger(NativeHeapTrimmer.class);
@@ -26,6 +27,11 @@ final class NativeHeapTrimmer {
 
   /// It is repeated after each growth by one of this many parts.
   private static final int STEP_PARTS = 128;
+
+  /// A store is small below one of this many parts of the limit.
+  private static final int SMALL_PARTS = 4;
+
+  private static final long SMALL_INTERVAL_NANOS = Duration.ofSeconds(3).toNanos();
 
   /// The checks are frequent enough for this rate of growth.
   private static final long GROWTH_BYTES_PER_MILLI = 1 << 20;
@@ -48,13 +54,18 @@ final class NativeHeapTrimmer {
   private static void run(MethodHandle trim, long limitBytes) {
     long threshold = limitBytes - limitBytes / MARGIN_PARTS;
     long lowest = 0;
+    long trimmedNanos = System.nanoTime();
     try {
       while (true) {
         long resident = residentBytes();
         lowest = Math.min(lowest, resident);
         long due = Math.max(threshold, lowest + limitBytes / STEP_PARTS);
-        if (resident >= due) {
+        boolean isSmallAndDue =
+            resident < limitBytes / SMALL_PARTS
+                && System.nanoTime() - trimmedNanos >= SMALL_INTERVAL_NANOS;
+        if (isSmallAndDue || resident >= due) {
           trim.invokeExact(0L);
+          trimmedNanos = System.nanoTime();
           lowest = residentBytes();
         }
         Thread.sleep(

@@ -137,6 +137,7 @@ public final class StoreCommand extends CliCommand {
     var store = new ReopeningStore(() -> start(env, effective));
     WatchdogHeartbeats.start();
     NativeHeapTrimmer.start(memory.limit());
+    HeapSizer.start(env.loops().open("heap-sizer", store.fatal()::complete));
     return ServerLifecycle.await(store::close, store.fatal());
   }
 

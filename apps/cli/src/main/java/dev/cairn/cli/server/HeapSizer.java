@@ -1,0 +1,76 @@
+package dev.cairn.cli.server;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import com.sun.management.VMOption;
+import dev.cairn.base.env.Loop;
+import dev.cairn.base.env.Periodic;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+
+/// Keeps Shenandoah's soft limit of the heap a little above what survives a collection. The heap
+/// then follows the data and the requests in flight, and not the garbage of several seconds. A
+/// burst can still use the whole heap.
+final class HeapSizer {
+  private static final String SOFT_LIMIT = "SoftMaxHeapSize";
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  /// Allocation grows with the cores, so collections are about as frequent on any machine.
+  private static final long ROOM_BYTES_PER_CORE = 64L << 20;
+
+  /// Each change makes the JVM release memory, so one by less than this part is left out.
+  private static final int CHANGE_DIVISOR = 4;
+
+  private final LongSupplier survivingBytes;
+  private final LongConsumer setLimit;
+  private final long roomBytes;
+  private final long heapBytesMax;
+  private long limitBytes;
+
+  HeapSizer(LongSupplier survivingBytes, LongConsumer setLimit, int cores, long heapBytesMax) {
+    this.survivingBytes = survivingBytes;
+    this.setLimit = setLimit;
+    this.roomBytes = cores * ROOM_BYTES_PER_CORE;
+    this.heapBytesMax = heapBytesMax;
+    this.limitBytes = heapBytesMax;
+  }
+
+  /// Does nothing with another collector, or if the user has set the soft limit.
+  static void start(Loop loop) {
+    var jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
+    var origin = jvm.getVMOption(SOFT_LIMIT).getOrigin();
+    var pools =
+        ManagementFactory.getMemoryPoolMXBeans().stream()
+            .filter(pool -> pool.getType() == MemoryType.HEAP)
+            .filter(pool -> pool.getName().startsWith("Shenandoah"))
+            .toList();
+    if (pools.isEmpty()
+        || (origin != VMOption.Origin.DEFAULT && origin != VMOption.Origin.ERGONOMIC)) {
+      return;
+    }
+    var sizer =
+        new HeapSizer(
+            () -> pools.stream().mapToLong(HeapSizer::usedAfterCollection).sum(),
+            bytes -> jvm.setVMOption(SOFT_LIMIT, Long.toString(bytes)),
+            Runtime.getRuntime().availableProcessors(),
+            Runtime.getRuntime().maxMemory());
+    Periodic.run(loop, INTERVAL, sizer::adjust);
+  }
+
+  private static long usedAfterCollection(MemoryPoolMXBean pool) {
+    return Objects.requireNonNull(pool.getCollectionUsage()).getUsed();
+  }
+
+  void adjust() {
+    long wanted = Math.min(survivingBytes.getAsLong() + roomBytes, heapBytesMax);
+    boolean isLargeChange = Math.abs(wanted - limitBytes) > limitBytes / CHANGE_DIVISOR;
+    if (isLargeChange || (wanted == heapBytesMax && wanted != limitBytes)) {
+      limitBytes = wanted;
+      setLimit.accept(wanted);
+    }
+  }
+}

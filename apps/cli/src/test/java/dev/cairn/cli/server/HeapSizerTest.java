@@ -1,0 +1,33 @@
+package dev.cairn.cli.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+final class HeapSizerTest {
+  private final List<Long> limitsMib = new ArrayList<>();
+  private long survivingMib;
+  private final HeapSizer sizer =
+      new HeapSizer(() -> survivingMib << 20, bytes -> limitsMib.add(bytes >> 20), 2, 1024L << 20);
+
+  private void survive(long... sizesMib) {
+    for (long mib : sizesMib) {
+      survivingMib = mib;
+      sizer.adjust();
+    }
+  }
+
+  @Test
+  void theLimitFollowsLargeChangesInBothDirections() {
+    survive(40, 50, 30, 400, 420, 40);
+    assertThat(limitsMib).containsExactly(168L, 528L, 168L);
+  }
+
+  @Test
+  void aFullHeapGetsAllOfItAndNoMore() {
+    survive(40, 750, 950, 1_000);
+    assertThat(limitsMib).containsExactly(168L, 878L, 1024L);
+  }
+}
