@@ -176,7 +176,7 @@ public final class MultiRaft<C, R> implements AutoCloseable {
   /// It does not wake the poller before that.
   public boolean trySendPaced(long group, C command) {
     var actor = actors.get(group);
-    if (actor == null || !tryAdd(actor, new GroupInput.Command<>(command))) {
+    if (actor == null || !tryPostWithoutWake(actor, new GroupInput.Command<>(command))) {
       return false;
     }
     // Only now, so that a pause which ends later finds the write.
@@ -229,8 +229,8 @@ public final class MultiRaft<C, R> implements AutoCloseable {
     return countIfFull(actor, actor.mailbox().tryPost(input, config.mailboxCapacity()));
   }
 
-  private boolean tryAdd(GroupActor<C, R> actor, GroupInput<C, R> input) {
-    return countIfFull(actor, actor.mailbox().tryAdd(input, config.mailboxCapacity()));
+  private boolean tryPostWithoutWake(GroupActor<C, R> actor, GroupInput<C, R> input) {
+    return countIfFull(actor, actor.mailbox().tryPostWithoutWake(input, config.mailboxCapacity()));
   }
 
   private boolean countIfFull(GroupActor<C, R> actor, boolean queued) {

@@ -54,7 +54,9 @@ final class StorageComponent implements AutoCloseable {
       var loop = context.unwatchedEnv().loops().open("slow-scan-compactor", context.onFatal());
       var compactor = SlowScanCompactor.start(rocks, context.env().clock(), loop);
       opened.push("slow scan compactor", compactor::close);
-      ReadCompactor.start(rocks, loop);
+      var readLoop = context.unwatchedEnv().loops().open("read-compactor", context.onFatal());
+      opened.push("read compactor", readLoop::close);
+      ReadCompactor.start(rocks, readLoop);
       probe = new EngineProbe(rocks);
       opened.push("engine probe", probe::close);
       var log =

@@ -22,8 +22,9 @@ final class HeapSizer {
   /// Allocation grows with the cores, so collections are about as frequent on any machine.
   private static final long ROOM_BYTES_PER_CORE = 64L << 20;
 
-  /// Each change makes the JVM release memory, so one by less than this part is left out.
-  private static final int CHANGE_DIVISOR = 4;
+  /// Earlier versions may ignore a change of the limit, or collect continuously (JDK-8358529,
+  /// JDK-8372543).
+  private static final Runtime.Version JDK_MIN = Runtime.Version.parse("25.0.3");
 
   private final LongSupplier survivingBytes;
   private final LongConsumer setLimit;
@@ -49,6 +50,7 @@ final class HeapSizer {
             .filter(pool -> pool.getName().startsWith("Shenandoah"))
             .toList();
     if (pools.isEmpty()
+        || Runtime.version().compareTo(JDK_MIN) < 0
         || (origin != VMOption.Origin.DEFAULT && origin != VMOption.Origin.ERGONOMIC)) {
       return;
     }
@@ -65,9 +67,12 @@ final class HeapSizer {
     return Objects.requireNonNull(pool.getCollectionUsage()).getUsed();
   }
 
+  /// Each change makes the JVM release memory, so the limit stays until half of the room is gone.
   void adjust() {
-    long wanted = Math.min(survivingBytes.getAsLong() + roomBytes, heapBytesMax);
-    boolean isLargeChange = Math.abs(wanted - limitBytes) > limitBytes / CHANGE_DIVISOR;
+    long surviving = survivingBytes.getAsLong();
+    long room = Math.max(roomBytes, surviving / 2);
+    long wanted = Math.min(surviving + room, heapBytesMax);
+    boolean isLargeChange = Math.abs(wanted - limitBytes) > room / 2;
     if (isLargeChange || (wanted == heapBytesMax && wanted != limitBytes)) {
       limitBytes = wanted;
       setLimit.accept(wanted);

@@ -56,6 +56,7 @@ final class ReopeningStore implements AutoCloseable {
           return;
         }
         server = start.get();
+        ThreadPriorities.adjust();
         if (!replace(server)) {
           return;
         }

@@ -22,12 +22,20 @@ final class HeapSizerTest {
   @Test
   void theLimitFollowsLargeChangesInBothDirections() {
     survive(40, 50, 30, 400, 420, 40);
-    assertThat(limitsMib).containsExactly(168L, 528L, 168L);
+    assertThat(limitsMib).containsExactly(168L, 600L, 168L);
+  }
+
+  @Test
+  void slowGrowthNeverReachesTheLimit() {
+    for (long mib = 10; mib < 900; mib++) {
+      survive(mib);
+      assertThat(limitsMib.getLast()).isGreaterThanOrEqualTo(mib + 64);
+    }
   }
 
   @Test
   void aFullHeapGetsAllOfItAndNoMore() {
-    survive(40, 750, 950, 1_000);
-    assertThat(limitsMib).containsExactly(168L, 878L, 1024L);
+    survive(40, 600, 700, 1_000);
+    assertThat(limitsMib).containsExactly(168L, 900L, 1024L);
   }
 }

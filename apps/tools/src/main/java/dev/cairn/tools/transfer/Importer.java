@@ -14,7 +14,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /// Imports one input in order. It holds exports, each from its header to its end line, or pairs
-/// without a header. At a bad line, everything before it is imported and nothing after it.
+/// without a header. At a line that cannot be parsed, everything before it is imported and nothing
+/// after it.
 public final class Importer {
   /// Ordinary writes come first. They suit a small input, and get all of the stores' checks.
   private static final int BATCHES_BEFORE_BULK = 4;

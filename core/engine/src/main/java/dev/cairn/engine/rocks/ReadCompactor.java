@@ -4,6 +4,7 @@ import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Periodic;
 import dev.cairn.base.error.CairnException;
 import dev.cairn.engine.ColumnFamily;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.rocksdb.RocksDBException;
@@ -16,7 +17,7 @@ import org.slf4j.LoggerFactory;
 /// values. RocksDB would compact them only after further writes. While writes go on, the gain would
 /// not last, and nothing is done.
 ///
-/// Thread: its loop, which it blocks.
+/// Thread: its own loop, which it blocks.
 public final class ReadCompactor {
   private static final Logger log = LoggerFactory.getLogger(ReadCompactor.class);
   private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
@@ -31,6 +32,9 @@ public final class ReadCompactor {
 
   /// Less than this is not worth rewriting the next level.
   static final long UNMERGED_BYTES_MIN = 8 << 20;
+
+  /// The size of that level with the largest default memtables.
+  private static final long BASE_LEVEL_BYTES_MAX = 2L << 30;
 
   private final RocksEngine engine;
   private final ColumnFamily family;
@@ -62,7 +66,7 @@ public final class ReadCompactor {
         quietSteps = 0;
         compactIfUnmerged();
       }
-    } catch (CairnException | RocksDBException failure) {
+    } catch (CairnException | RocksDBException | IOException failure) {
       // If the engine is broken, the next write reports it.
       log.atWarn()
           .addKeyValue("cf", family.familyName())
@@ -76,19 +80,24 @@ public final class ReadCompactor {
     long writes = engine.db().getLatestSequenceNumber() - lastSequence;
     lastSteps += steps;
     lastSequence += writes;
-    boolean isQuiet = writes * STEPS_PER_WRITE_MIN <= steps;
+    boolean isQuiet = writes * STEPS_PER_WRITE_MIN < steps;
     quietSteps = isQuiet ? quietSteps + steps : 0;
     quietChecks = isQuiet ? Math.min(quietChecks + 1, QUIET_CHECKS_MIN) : 0;
   }
 
-  private void compactIfUnmerged() throws RocksDBException {
-    long memtableBytes =
-        engine.db().getLongProperty(engine.handle(family), "rocksdb.cur-size-all-mem-tables");
-    if (memtableBytes + level0Bytes() >= UNMERGED_BYTES_MIN) {
+  /// A store whose disk is almost full refuses writes, and must not use up the rest.
+  private void compactIfUnmerged() throws RocksDBException, IOException {
+    long unmerged = property("rocksdb.cur-size-all-mem-tables") + level0Bytes();
+    long below = Math.min(property("rocksdb.live-sst-files-size"), BASE_LEVEL_BYTES_MAX);
+    if (unmerged >= UNMERGED_BYTES_MIN && engine.usableDiskBytes() > 2 * (unmerged + below)) {
       engine.flush();
       isCompacting = true;
       engine.compactLevel0Eagerly(family, true);
     }
+  }
+
+  private long property(String name) throws RocksDBException {
+    return engine.db().getLongProperty(engine.handle(family), name);
   }
 
   private long level0Bytes() throws RocksDBException {

@@ -19,6 +19,7 @@ import dev.cairn.engine.Snapshot;
 import dev.cairn.engine.SstReader;
 import dev.cairn.engine.SstWriter;
 import dev.cairn.engine.WriteBatch;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -524,6 +525,10 @@ public final class RocksEngine implements Engine {
     return fileAccess;
   }
 
+  long usableDiskBytes() throws IOException {
+    return fileAccess.disk().usableBytes(directory);
+  }
+
   RocksDB db() {
     return db;
   }
@@ -544,8 +549,8 @@ public final class RocksEngine implements Engine {
 
   /// Applies what an open engine can change: the sizes of its own block cache, of memtables, files
   /// and levels, the triggers of compactions and stalls, and the number of background jobs. Blocks
-  /// while RocksDB rewrites its options file. Calls must not overlap.
-  public void reconfigure(RocksOptions wanted) {
+  /// while RocksDB rewrites its options file.
+  public synchronized void reconfigure(RocksOptions wanted) {
     checkOpen();
     if (wanted.equals(options)) {
       return;
@@ -571,7 +576,8 @@ public final class RocksEngine implements Engine {
   }
 
   /// Makes RocksDB compact level 0 from one file on, or again from the configured number.
-  void compactLevel0Eagerly(ColumnFamily family, boolean isEager) throws RocksDBException {
+  synchronized void compactLevel0Eagerly(ColumnFamily family, boolean isEager)
+      throws RocksDBException {
     int files = isEager ? 1 : options.settings().of(family).level0FileNumCompactionTrigger();
     db.setOptions(
         families.of(family),

@@ -29,15 +29,16 @@ public final class Mailbox<M> {
 
   /// Posts a message, or returns false if `limit` are already queued or the mailbox is closed.
   public boolean tryPost(M message, int limit) {
-    boolean isQueued = tryAdd(message, limit);
+    boolean isQueued = tryPostWithoutWake(message, limit);
     if (isQueued) {
       poller.wake();
     }
     return isQueued;
   }
 
-  /// Like [#tryPost], but the message may wait until [Poller#wake] or another message.
-  public boolean tryAdd(M message, int limit) {
+  /// Like [#tryPost], but the message may wait until [Poller#wake], which must follow soon. So may
+  /// a message that is posted at the same moment.
+  public boolean tryPostWithoutWake(M message, int limit) {
     if (closed || queue.size() >= limit) {
       return false;
     }

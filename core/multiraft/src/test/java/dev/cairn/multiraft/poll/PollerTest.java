@@ -63,7 +63,7 @@ final class PollerTest {
   @Test
   void anAddedMessageWaitsForAWakeUpOrForAnotherMessage() {
     var box = join(poller, new RecordingActor("actor"));
-    assertThat(box.tryAdd("a", 9)).isTrue();
+    assertThat(box.tryPostWithoutWake("a", 9)).isTrue();
     loop.runReady();
     assertThat(events).isEmpty();
     box.post("b");
@@ -71,7 +71,7 @@ final class PollerTest {
     assertThat(events).startsWith("actor gets a", "actor gets b");
 
     events.clear();
-    assertThat(box.tryAdd("c", 9)).isTrue();
+    assertThat(box.tryPostWithoutWake("c", 9)).isTrue();
     poller.wake();
     loop.runReady();
     assertThat(events).startsWith("actor gets c");

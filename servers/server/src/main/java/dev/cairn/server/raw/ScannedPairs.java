@@ -17,7 +17,7 @@ final class ScannedPairs {
   private final boolean reverse;
 
   /// Empty if the current pair is the cursor's.
-  private final PairBuffer batch = new PairBuffer();
+  private PairBuffer batch = new PairBuffer();
 
   private int index;
   private boolean hasStarted;
@@ -35,6 +35,10 @@ final class ScannedPairs {
     if (++index < batch.size()) {
       return true;
     }
+    if (hasLargePairs && batch.size() > 0) {
+      // The request's memory does not count a buffer that a large pair has grown.
+      batch = new PairBuffer();
+    }
     batch.clear();
     index = 0;
     if (!move()) {
@@ -42,7 +46,7 @@ final class ScannedPairs {
     }
     if (wanted >= BATCH_PAIRS_MIN && !reverse && !hasLargePairs) {
       cursor.readInto(batch, Math.min(wanted, BATCH_PAIRS_MAX), BATCH_BYTES);
-      hasLargePairs = batch.size() < BATCH_PAIRS_MIN;
+      hasLargePairs = batch.size() < BATCH_PAIRS_MIN || batch.usedBytes() > 2 * BATCH_BYTES;
     }
     return true;
   }

@@ -62,10 +62,10 @@ final class KvBatchGet extends NamedHandler<BatchGetRequest, BatchGetResponse> {
     long maxTs = TxnReadContext.maxTs(context, request.getVersion());
     int bytes = request.getSerializedSize();
     // The timestamp then makes the keys consistent, so they need no snapshot.
-    boolean isAtSnapshotTs =
+    boolean needsNoSnapshot =
         context.getIsolationLevel() == IsolationLevel.SI
             && Timestamps.isConcrete(request.getVersion());
-    if (isAtSnapshotTs && keys.size() <= FEW_KEYS) {
+    if (needsNoSnapshot && keys.size() <= FEW_KEYS) {
       readContext.checkMaxTs(
           context, maxTs, bytes, reader, callback, () -> reader.readEach(callback));
     } else {
