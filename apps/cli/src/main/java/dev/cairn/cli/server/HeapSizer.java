@@ -4,6 +4,7 @@ import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.VMOption;
 import dev.cairn.base.env.Loop;
 import dev.cairn.base.env.Periodic;
+import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.MemoryType;
@@ -19,21 +20,36 @@ final class HeapSizer {
   private static final String SOFT_LIMIT = "SoftMaxHeapSize";
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  /// Allocation grows with the cores, so collections are about as frequent on any machine.
+  /// The least room for new objects.
   private static final long ROOM_BYTES_PER_CORE = 64L << 20;
+
+  /// The room grows up to this factor while there are several collections in an interval.
+  private static final double SCALE_MAX = 16;
+
+  private static final double SCALE_DECAY = 0.8;
 
   /// Earlier versions may ignore a change of the limit, or collect continuously (JDK-8358529,
   /// JDK-8372543).
   private static final Runtime.Version JDK_MIN = Runtime.Version.parse("25.0.3");
 
   private final LongSupplier survivingBytes;
+  private final LongSupplier collections;
   private final LongConsumer setLimit;
   private final long roomBytes;
   private final long heapBytesMax;
   private long limitBytes;
+  private long lastCollections;
+  private double scale = 1;
 
-  HeapSizer(LongSupplier survivingBytes, LongConsumer setLimit, int cores, long heapBytesMax) {
+  HeapSizer(
+      LongSupplier survivingBytes,
+      LongSupplier collections,
+      LongConsumer setLimit,
+      int cores,
+      long heapBytesMax) {
     this.survivingBytes = survivingBytes;
+    this.collections = collections;
+    this.lastCollections = collections.getAsLong();
     this.setLimit = setLimit;
     this.roomBytes = cores * ROOM_BYTES_PER_CORE;
     this.heapBytesMax = heapBytesMax;
@@ -54,9 +70,14 @@ final class HeapSizer {
         || (origin != VMOption.Origin.DEFAULT && origin != VMOption.Origin.ERGONOMIC)) {
       return;
     }
+    var cycles =
+        ManagementFactory.getGarbageCollectorMXBeans().stream()
+            .filter(collector -> collector.getName().endsWith("Cycles"))
+            .toList();
     var sizer =
         new HeapSizer(
             () -> pools.stream().mapToLong(HeapSizer::usedAfterCollection).sum(),
+            () -> cycles.stream().mapToLong(GarbageCollectorMXBean::getCollectionCount).sum(),
             bytes -> jvm.setVMOption(SOFT_LIMIT, Long.toString(bytes)),
             Runtime.getRuntime().availableProcessors(),
             Runtime.getRuntime().maxMemory());
@@ -69,8 +90,13 @@ final class HeapSizer {
 
   /// Each change makes the JVM release memory, so the limit stays until half of the room is gone.
   void adjust() {
+    long recent = collections.getAsLong() - lastCollections;
+    lastCollections += recent;
+    if (recent != 1) {
+      scale = Math.clamp(scale * (recent > 1 ? 2 : SCALE_DECAY), 1, SCALE_MAX);
+    }
     long surviving = survivingBytes.getAsLong();
-    long room = Math.max(roomBytes, surviving / 2);
+    long room = Math.max((long) (roomBytes * scale), surviving / 2);
     long wanted = Math.min(surviving + room, heapBytesMax);
     boolean isLargeChange = Math.abs(wanted - limitBytes) > room / 2;
     if (isLargeChange || (wanted == heapBytesMax && wanted != limitBytes)) {

@@ -9,8 +9,14 @@ import org.junit.jupiter.api.Test;
 final class HeapSizerTest {
   private final List<Long> limitsMib = new ArrayList<>();
   private long survivingMib;
+  private long collections;
   private final HeapSizer sizer =
-      new HeapSizer(() -> survivingMib << 20, bytes -> limitsMib.add(bytes >> 20), 2, 1024L << 20);
+      new HeapSizer(
+          () -> survivingMib << 20,
+          () -> collections,
+          bytes -> limitsMib.add(bytes >> 20),
+          2,
+          1024L << 20);
 
   private void survive(long... sizesMib) {
     for (long mib : sizesMib) {
@@ -31,6 +37,17 @@ final class HeapSizerTest {
       survive(mib);
       assertThat(limitsMib.getLast()).isGreaterThanOrEqualTo(mib + 64);
     }
+  }
+
+  @Test
+  void frequentCollectionsGetMoreRoomUntilTheyEnd() {
+    for (int i = 0; i < 3; i++) {
+      collections += 4;
+      survive(40);
+    }
+    assertThat(limitsMib.getLast()).isEqualTo(1024);
+    survive(new long[20]);
+    assertThat(limitsMib.getLast()).isLessThanOrEqualTo(192);
   }
 
   @Test
