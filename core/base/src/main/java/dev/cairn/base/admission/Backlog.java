@@ -12,9 +12,9 @@ import java.util.function.Consumer;
 /// | long, of a steady length | oldest | A fixed number of callers take turns. The other order would starve some. |
 /// | long, and growing, shrinking or too long for the deadlines | newest | In a burst, and after it, all calls would otherwise be slow. |
 ///
-/// The second row needs [known deadlines][AdmissionPolicy#knowsDeadlines]. Without them, a queue
-/// that moves but stays long refuses its old waiters, while their callers are still there to be
-/// told.
+/// The second row needs [known deadlines][AdmissionPolicy#knowsDeadlines], or large work. Otherwise
+/// a queue that moves but stays long refuses its old waiters, while their callers are still there
+/// to be told.
 final class Backlog {
   /// A queue is long once its oldest entry has waited for this time.
   private static final long LONG_WAIT_NANOS = 200_000_000;
@@ -121,9 +121,7 @@ final class Backlog {
   /// Large work keeps its place, since sending it again would add to the load.
   private boolean isExpired(Waiter waiter, long now) {
     return waiter.isExpired(now)
-        || (cutsWaits
-            && waiter.work().cost() == 1
-            && now - waiter.arrivalNanos() > LONG_WAIT_NANOS);
+        || (cutsWaits && !isLarge(waiter) && now - waiter.arrivalNanos() > LONG_WAIT_NANOS);
   }
 
   private void endPeriod(long now) {
@@ -132,12 +130,18 @@ final class Backlog {
       return;
     }
     long drainNanos = (now - periodStartNanos) / admittedInPeriod * waiters.size();
-    if (knowsDeadlines) {
-      isSteady =
-          !wasFullInPeriod && drainNanos <= waiters.getLast().waitNanosMax() && hasSteadyLength();
-    } else {
-      cutsWaits |= drainNanos > LONG_WAIT_NANOS;
-    }
+    long waitNanosMax = waiters.getLast().waitNanosMax();
+    // Expiries also keep a queue steady, near the longest wait. Its callers may be gone by then.
+    boolean canTakeTurns =
+        knowsDeadlines
+            ? drainNanos <= waitNanosMax
+            : isLarge(waiters.getFirst()) && drainNanos <= waitNanosMax / 2;
+    isSteady = canTakeTurns && !wasFullInPeriod && hasSteadyLength();
+    cutsWaits |= !knowsDeadlines && drainNanos > LONG_WAIT_NANOS;
+  }
+
+  private static boolean isLarge(Waiter waiter) {
+    return waiter.work().cost() > 1;
   }
 
   private boolean hasSteadyLength() {

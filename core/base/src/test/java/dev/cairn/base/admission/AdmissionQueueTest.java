@@ -65,6 +65,19 @@ final class AdmissionQueueTest {
   }
 
   @Test
+  void callersOfLargeWorkTakeTurnsAlsoIfTheirDeadlinesAreUnknown() {
+    load.deadline = Duration.ofMillis(2_500);
+    load.capacity = 600;
+    load.cost = 33;
+    var policy = new AdmissionPolicy(64, 512, Duration.ofMillis(80), 4_096, false);
+    load.addCallers(load.newQueue(policy), 1, 256);
+    load.run(0, 3);
+    assertThat(load.run(0, 10)).isGreaterThan(570);
+    assertThat(load.refused).isZero();
+    assertThat(Duration.ofNanos(load.slowestNanos)).isLessThan(Duration.ofMillis(600));
+  }
+
+  @Test
   void aHundredThousandCallsAtOnceSucceed() {
     load.deadline = Duration.ofSeconds(20);
     load.capacity = 6_000;

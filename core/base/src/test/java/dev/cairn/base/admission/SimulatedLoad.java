@@ -16,6 +16,7 @@ final class SimulatedLoad {
   int capacity = 2_000;
   Duration roundTrip = Duration.ofMillis(1);
   Duration deadline = Duration.ofSeconds(1);
+  int cost = 1;
   int good;
   int late;
   int refused;
@@ -24,7 +25,10 @@ final class SimulatedLoad {
   private long busyUntil;
 
   AdmissionQueue newQueue() {
-    var policy = new AdmissionPolicy(8, 256, Duration.ofMillis(40), 131_072, true);
+    return newQueue(new AdmissionPolicy(8, 256, Duration.ofMillis(40), 131_072, true));
+  }
+
+  AdmissionQueue newQueue(AdmissionPolicy policy) {
     return new AdmissionQueue(policy, this::now, loop::schedule, new ReentrantLock());
   }
 
@@ -53,9 +57,9 @@ final class SimulatedLoad {
                 });
           }
         };
-    var permit = at.tryAcquire(region, 1);
+    var permit = at.tryAcquire(region, cost);
     if (permit == null) {
-      at.enqueue(new Work(region, 1, Precedence.NEW, deadline), onTurn);
+      at.enqueue(new Work(region, cost, Precedence.NEW, deadline), onTurn);
     } else {
       onTurn.accept(permit);
     }
