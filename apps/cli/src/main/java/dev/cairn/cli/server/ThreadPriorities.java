@@ -16,9 +16,10 @@ import org.slf4j.LoggerFactory;
 
 /// Tells Linux how a server's threads should share the cores when those are all busy.
 ///
-/// The optimizing compiler and compactions get a lower priority. Each computes for seconds at a
-/// time, while a request passes through several threads that each have to wait for a core. If
-/// compactions fall behind, flow control, unless it is turned off, delays writes evenly instead.
+/// Compactions get a lower priority. Each computes for seconds at a time, while a request passes
+/// through several threads that each have to wait for a core. If they fall behind, flow control,
+/// unless it is turned off, delays writes evenly instead. The JIT compiler keeps its priority,
+/// because requests take twice the CPU until it has done its work.
 ///
 /// The threads of requests get the policy SCHED_BATCH, so that one which is woken does not preempt
 /// a running thread. It then finds more work at once, and the other keeps its CPU caches.
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class ThreadPriorities {
   private static final Logger log = LoggerFactory.getLogger(ThreadPriorities.class);
   private static final Path THREADS = Path.of("/proc/self/task");
-  private static final List<String> BACKGROUND = List.of("C2 Compiler", "rocksdb:low");
+  private static final List<String> BACKGROUND = List.of("rocksdb:low");
 
   /// The JVM's own threads keep their policy, because a pause lasts until they have run.
   private static final List<String> REQUESTS =
