@@ -1,12 +1,15 @@
-package dev.cairn.server.raw;
+package dev.cairn.engine;
 
 import dev.cairn.base.bytes.PairBuffer;
-import dev.cairn.engine.Cursor;
-import dev.cairn.server.handler.EncodedPairs;
+import java.nio.ByteBuffer;
+import org.jspecify.annotations.Nullable;
 
-/// The pairs of a cursor, in one direction. A forward scan takes small pairs from the engine in
-/// batches, because a call into RocksDB costs more than copying one. Not thread-safe.
-final class ScannedPairs {
+/// A cursor that takes small pairs from another in batches, because a call into RocksDB costs more
+/// than copying one. Not thread-safe.
+///
+/// It reads no further than the caller [expects][#expect], since a step may have to pass any number
+/// of deleted keys. It stops reading ahead for good after a move that is not forward, or a seek.
+public final class ReadAheadCursor implements Cursor {
   private static final int BATCH_PAIRS_MAX = 64;
   private static final int BATCH_BYTES = 3 << 10;
 
@@ -14,74 +17,108 @@ final class ScannedPairs {
   private static final int BATCH_PAIRS_MIN = 4;
 
   private final Cursor cursor;
-  private final boolean reverse;
 
-  /// Empty if the current pair is the cursor's.
+  /// Empty if the current pair is that of `cursor`.
   private PairBuffer batch = new PairBuffer();
 
   private int index;
-  private boolean hasStarted;
-  private boolean hasLargePairs;
+  private int expected;
+  private boolean readsAhead = true;
 
-  ScannedPairs(Cursor cursor, boolean reverse) {
+  /// Takes ownership of `cursor`.
+  public ReadAheadCursor(Cursor cursor) {
     this.cursor = cursor;
-    this.reverse = reverse;
   }
 
-  /// Moves to the next pair, and returns false if there is none.
-  ///
-  /// @param wanted how many further values the caller will read, at least, if the range has them
-  boolean next(int wanted) {
+  /// Says how many further pairs the caller will read if the range has them.
+  public void expect(int pairs) {
+    expected = pairs;
+  }
+
+  @Override
+  public boolean seekToFirst() {
+    return fillBatch(cursor.seekToFirst());
+  }
+
+  @Override
+  public boolean next() {
     if (++index < batch.size()) {
       return true;
     }
-    if (hasLargePairs && batch.size() > 0) {
+    boolean hasEnded = batch.size() > 0 && !cursor.valid();
+    return fillBatch(!hasEnded && cursor.next());
+  }
+
+  private boolean fillBatch(boolean isValid) {
+    if (!readsAhead && batch.size() > 0) {
       // The request's memory does not count a buffer that a large pair has grown.
       batch = new PairBuffer();
     }
     batch.clear();
     index = 0;
-    if (!move()) {
-      return false;
+    if (isValid && readsAhead && expected >= BATCH_PAIRS_MIN) {
+      cursor.readInto(batch, Math.min(expected, BATCH_PAIRS_MAX), BATCH_BYTES);
+      readsAhead = batch.size() >= BATCH_PAIRS_MIN && batch.usedBytes() <= 2 * BATCH_BYTES;
     }
-    if (wanted >= BATCH_PAIRS_MIN && !reverse && !hasLargePairs) {
-      cursor.readInto(batch, Math.min(wanted, BATCH_PAIRS_MAX), BATCH_BYTES);
-      hasLargePairs = batch.size() < BATCH_PAIRS_MIN || batch.usedBytes() > 2 * BATCH_BYTES;
-    }
-    return true;
+    return isValid;
   }
 
-  private boolean move() {
-    if (hasStarted) {
-      return cursor.valid() && (reverse ? cursor.previous() : cursor.next());
-    }
-    hasStarted = true;
-    return reverse ? cursor.seekToLast() : cursor.seekToFirst();
+  private boolean stopReadingAhead(boolean isValid) {
+    readsAhead = false;
+    return fillBatch(isValid);
   }
 
-  byte[] key() {
+  @Override
+  public boolean seekToLast() {
+    return stopReadingAhead(cursor.seekToLast());
+  }
+
+  @Override
+  public boolean seek(byte[] key) {
+    return stopReadingAhead(cursor.seek(key));
+  }
+
+  @Override
+  public boolean seekForPrevious(byte[] key) {
+    return stopReadingAhead(cursor.seekForPrevious(key));
+  }
+
+  @Override
+  public boolean previous() {
+    return stopReadingAhead((batch.size() == 0 || cursor.seek(key())) && cursor.previous());
+  }
+
+  @Override
+  public boolean valid() {
+    return batch.size() > 0 || cursor.valid();
+  }
+
+  @Override
+  public byte[] key() {
     return batch.size() == 0 ? cursor.key() : batch.copyKey(index);
   }
 
-  byte[] value() {
+  @Override
+  public byte[] value() {
     return batch.size() == 0 ? cursor.value() : batch.copyValue(index);
   }
 
-  /// Adds the current value to `out` under `key`, and returns its length.
-  int addTo(EncodedPairs out, byte[] key) {
-    if (batch.size() == 0) {
-      byte[] value = cursor.value();
-      out.add(key, value, value.length);
-      return value.length;
-    }
-    int length = valueLength();
-    out.addCopy(key, batch.bytes(), batch.valueStart(index), length);
-    return length;
-  }
-
-  int valueLength() {
+  @Override
+  public int valueLength() {
     return batch.size() == 0
         ? cursor.valueLength()
         : batch.valueEnd(index) - batch.valueStart(index);
+  }
+
+  /// The value within its batch, which the next move may overwrite, or null if it is not in one.
+  public @Nullable ByteBuffer valueInBatch() {
+    return batch.size() == 0
+        ? null
+        : ByteBuffer.wrap(batch.bytes(), batch.valueStart(index), valueLength());
+  }
+
+  @Override
+  public void close() {
+    cursor.close();
   }
 }

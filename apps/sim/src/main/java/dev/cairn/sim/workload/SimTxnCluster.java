@@ -9,6 +9,7 @@ import dev.cairn.client.txn.TxnCluster;
 import dev.cairn.engine.metapb.RegionCodec;
 import dev.cairn.pd.cluster.RegionInfo;
 import dev.cairn.server.grpc.UndeterminedCommits;
+import dev.cairn.server.handler.EncodedPairs;
 import dev.cairn.sim.node.StoreNode;
 import dev.cairn.sim.runtime.Fiber;
 import dev.cairn.sim.runtime.SimNetwork.SendStatus;
@@ -207,10 +208,10 @@ final class SimTxnCluster implements TxnCluster {
   /// out of time before its retry, so that it has to rely on that error.
   @SuppressWarnings("unchecked") // a message's builder builds the same type
   private <R> R asUpstreamReads(R response) {
-    var message = (Message) response;
+    var message = EncodedPairs.decode((Message) response);
     var field = regionErrorField(message);
     if (!message.hasField(field)) {
-      return response;
+      return (R) message;
     }
     var error = (Error) message.getField(field);
     if (error.hasStaleCommand()

@@ -3,7 +3,9 @@ package dev.cairn.mvcc.read;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.tso.Timestamps;
+import dev.cairn.engine.ColumnFamily;
 import dev.cairn.engine.Cursor;
+import dev.cairn.engine.ReadAheadCursor;
 import dev.cairn.engine.Snapshot;
 import dev.cairn.mvcc.record.Lock;
 import dev.cairn.mvcc.record.RecordException;
@@ -87,7 +89,8 @@ public final class MvccScanner {
 
   /// The same, reading ahead no further than the `expected` number of results.
   public void scanForward(long expected, Sink sink) {
-    try (var writes = TxnCursor.writes(snapshot, range);
+    var records = new ReadAheadCursor(snapshot.cursor(ColumnFamily.WRITE, range));
+    try (var writes = TxnCursor.writes(records);
         var values = new LongValueReader(snapshot, range);
         var getter = new PointGetter(snapshot, memoryLocks, latestWrites, options, keysOnly)) {
       var start = range.start();
@@ -95,7 +98,7 @@ public final class MvccScanner {
       boolean more = writes.seekToFirst();
       while (true) {
         int size = remaining > 0 ? (int) Math.min(remaining, CHUNK_ROWS_MAX) : CHUNK_ROWS_MAX;
-        var rows = more ? readRows(writes, size) : List.<Row>of();
+        var rows = more ? readRows(writes, records, size) : List.<Row>of();
         boolean isLast = rows.size() < size;
         var end = isLast ? range.end() : rows.getLast().key().next();
         if (!mergeLocks(rows, new KeyRange(start, end), values, getter, sink) || isLast) {
@@ -130,15 +133,20 @@ public final class MvccScanner {
   }
 
   /// Reads up to `size` rows from a valid cursor, and does not move on from the last of them.
-  private List<Row> readRows(Cursor writes, int size) {
+  /// `records` is the cursor below it.
+  private List<Row> readRows(Cursor writes, ReadAheadCursor records, int size) {
     var rows = new ArrayList<Row>(size);
+    int keysSinceRow = 0;
     Key key;
     do {
+      // A run of deleted keys is likely to go on for as long as it has lasted.
+      records.expect(size - rows.size() - 1 + keysSinceRow++);
       key = StoredKeys.key(writes.key());
       try {
         var row = readKey(writes, key);
         if (row != null) {
           rows.add(row);
+          keysSinceRow = 0;
         }
       } catch (RecordException problem) {
         onDamage.accept(key, problem);

@@ -25,7 +25,12 @@ public final class TxnCursor implements Cursor {
 
   /// Over the write records in `range`.
   public static Cursor writes(Reads reads, KeyRange range) {
-    return new TxnCursor(reads.cursor(ColumnFamily.WRITE, range), Long.BYTES);
+    return writes(reads.cursor(ColumnFamily.WRITE, range));
+  }
+
+  /// Over the write records of a cursor of that column family, which it then owns.
+  static Cursor writes(Cursor records) {
+    return new TxnCursor(records, Long.BYTES);
   }
 
   private boolean skipRaw(boolean positioned, boolean forward) {

@@ -1,5 +1,6 @@
 package dev.cairn.server.grpc;
 
+import dev.cairn.server.handler.EncodedPairs;
 import dev.cairn.server.handler.KeyPrefix;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -77,7 +78,7 @@ final class ClientWorkarounds {
   }
 
   private static ScanResponse withoutKeyspace(ScanResponse scan) {
-    var changed = scan.toBuilder();
+    var changed = EncodedPairs.decode(scan).toBuilder();
     for (var pair : changed.getPairsBuilderList()) {
       if (!pair.hasError()) {
         pair.setKey(pair.getKey().substring(KeyPrefix.KEYSPACE_BYTES));

@@ -2,6 +2,7 @@ package dev.cairn.server.handler;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnsafeByteOperations;
@@ -16,8 +17,8 @@ import kvproto.kvrpcpb.KvPair;
 /// take more memory than the data.
 ///
 /// The response carries them as unknown fields with the number of its repeated field, which gives
-/// the same bytes on the wire. Its getters do not show them; use [#count]. Memory is counted as in
-/// [ResponseItems]. Not thread-safe.
+/// the same bytes on the wire. Its getters do not show them; use [#count] or [#decode]. Memory is
+/// counted as in [ResponseItems]. Not thread-safe.
 public final class EncodedPairs {
   private static final int CHUNK_BYTES_MIN = 1 << 10;
   private static final int CHUNK_BYTES_MAX = 8 << 10;
@@ -111,6 +112,16 @@ public final class EncodedPairs {
     return isEmpty
         ? UnknownFieldSet.getDefaultInstance()
         : UnknownFieldSet.newBuilder().addField(number, pairs.build()).build();
+  }
+
+  /// `response` as its receiver sees it, with getters that show the pairs from [#asField].
+  @SuppressWarnings("unchecked") // a message's parser gives the same type
+  public static <R extends Message> R decode(R response) {
+    try {
+      return (R) response.getParserForType().parseFrom(response.toByteString());
+    } catch (InvalidProtocolBufferException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /// The number of pairs that `response` has from [#asField].

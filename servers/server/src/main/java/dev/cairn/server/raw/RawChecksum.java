@@ -2,6 +2,7 @@ package dev.cairn.server.raw;
 
 import dev.cairn.base.bytes.Crc64;
 import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.ReadAheadCursor;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.engine.replicated.RequestMemory;
 import dev.cairn.server.error.ErrorMapper;
@@ -93,7 +94,7 @@ final class RawChecksum extends NamedHandler<RawChecksumRequest, RawChecksumResp
     }
 
     @Override
-    public boolean accept(byte[] key, ScannedPairs pair) {
+    public boolean accept(byte[] key, ReadAheadCursor pair) {
       byte[] stored = pair.value();
       if (rules.format().isLive(stored, nowSeconds)) {
         add(rules.clientKey(key), rules.format().value(stored));

@@ -1,5 +1,6 @@
 package dev.cairn.server.raw;
 
+import dev.cairn.engine.ReadAheadCursor;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.RequestMemory;
 import dev.cairn.mvcc.read.RawPairScan;
@@ -36,13 +37,15 @@ final class RawPairCollector implements RawRangeScan.Sink {
   }
 
   @Override
-  public boolean accept(byte[] key, ScannedPairs pair) {
+  public boolean accept(byte[] key, ReadAheadCursor pair) {
     var format = rules.format();
+    var inBatch = format == RawFormat.V1 ? pair.valueInBatch() : null;
     if (format == RawFormat.V1 && keyOnly) {
       pairs.add(key, EMPTY, 0);
       count(key, 0);
-    } else if (format == RawFormat.V1) {
-      count(key, pair.addTo(pairs, key));
+    } else if (inBatch != null) {
+      pairs.addCopy(key, inBatch.array(), inBatch.position(), inBatch.remaining());
+      count(key, inBatch.remaining());
     } else {
       byte[] stored = pair.value();
       if (format.isLive(stored, nowSeconds)) {

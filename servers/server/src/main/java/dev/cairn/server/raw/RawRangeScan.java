@@ -3,6 +3,7 @@ package dev.cairn.server.raw;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.ReadAheadCursor;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.replicated.RawFormat;
 import dev.cairn.engine.replicated.Region;
@@ -43,10 +44,11 @@ record RawRangeScan(ScanRange range) {
     long before = sink.bytes();
     var from = part.start();
     var to = part.end();
-    try (var cursor = reads.cursor(family, part);
+    try (var pairs = new ReadAheadCursor(reads.cursor(family, part));
         var txnValues = new TxnValues(reads, view.region().range())) {
-      var pairs = new ScannedPairs(cursor, range.reverse());
-      while (pairs.next(sink.valuesWanted())) {
+      pairs.expect(sink.valuesWanted());
+      boolean more = range.reverse() ? pairs.seekToLast() : pairs.seekToFirst();
+      while (more) {
         byte[] key = pairs.key();
         boolean isHidden = hidesTxnData && txnValues.contains(family, key);
         if (!(isHidden ? sink.skip(pairs) : sink.accept(key, pairs))) {
@@ -54,6 +56,8 @@ record RawRangeScan(ScanRange range) {
           to = range.reverse() ? to : Key.of(key);
           break;
         }
+        pairs.expect(sink.valuesWanted());
+        more = range.reverse() ? pairs.previous() : pairs.next();
       }
     }
     view.countRead(from, to, sink.bytes() - before);
@@ -79,10 +83,10 @@ record RawRangeScan(ScanRange range) {
   /// Receives the scanned pairs.
   interface Sink {
     /// Consumes the current pair, whose key is `key`. Returning false ends the scan.
-    boolean accept(byte[] key, ScannedPairs pair);
+    boolean accept(byte[] key, ReadAheadCursor pair);
 
     /// Notes that the current pair is hidden. Returning false ends the scan.
-    default boolean skip(ScannedPairs pair) {
+    default boolean skip(ReadAheadCursor pair) {
       return true;
     }
 

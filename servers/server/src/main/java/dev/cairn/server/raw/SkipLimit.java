@@ -1,6 +1,7 @@
 package dev.cairn.server.raw;
 
 import com.google.protobuf.ByteString;
+import dev.cairn.engine.ReadAheadCursor;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -20,12 +21,12 @@ final class SkipLimit implements RawRangeScan.Sink {
   }
 
   @Override
-  public boolean accept(byte[] key, ScannedPairs pair) {
+  public boolean accept(byte[] key, ReadAheadCursor pair) {
     return sink.accept(key, pair);
   }
 
   @Override
-  public boolean skip(ScannedPairs pair) {
+  public boolean skip(ReadAheadCursor pair) {
     skippedBytes += pair.valueLength();
     if (++skippedPairs == PAIRS_MAX || skippedBytes >= BYTES_MAX) {
       resumeAfter = ByteString.copyFrom(pair.key());

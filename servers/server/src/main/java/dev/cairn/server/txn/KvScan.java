@@ -11,12 +11,13 @@ import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.engine.replicated.RequestMemory;
 import dev.cairn.mvcc.command.KeyErrors;
 import dev.cairn.mvcc.command.SafePointCheck;
-import dev.cairn.mvcc.command.TxnProtoConverter;
 import dev.cairn.mvcc.read.GetResult;
 import dev.cairn.mvcc.read.MvccReadOptions;
 import dev.cairn.mvcc.read.MvccScanner;
+import dev.cairn.mvcc.record.StoredKeys;
 import dev.cairn.server.error.ErrorMapper;
 import dev.cairn.server.error.Refusals;
+import dev.cairn.server.handler.EncodedPairs;
 import dev.cairn.server.handler.KeyPrefix;
 import dev.cairn.server.handler.NamedHandler;
 import dev.cairn.server.handler.RegionRequests;
@@ -102,7 +103,7 @@ final class KvScan extends NamedHandler<ScanRequest, ScanResponse> {
             new Sink(
                 request,
                 at,
-                new TxnPairCollector(
+                new EncodedPairs(
                     memory,
                     RegionRequests.responseBytesMax(
                         request.getContext(), readContext.rules().responseBytesMax())));
@@ -145,14 +146,20 @@ final class KvScan extends NamedHandler<ScanRequest, ScanResponse> {
       } else if (last != null) {
         to = last.next();
       }
-      view.countRead(from, to, sink.pairs.bytesRead());
+      view.countRead(from, to, sink.bytesRead);
     }
 
     private ScanResponse toResponse(Sink sink) {
       var failure = sink.failure;
-      return failure != null
-          ? keyErrorResponse(failure)
-          : ScanResponse.newBuilder().addAllPairs(sink.pairs.pairs()).build();
+      if (failure != null) {
+        return keyErrorResponse(failure);
+      }
+      var response =
+          ScanResponse.newBuilder()
+              .setUnknownFields(sink.pairs.asField(ScanResponse.PAIRS_FIELD_NUMBER))
+              .build();
+      // The store's metrics and its tracking of locks read the errors.
+      return sink.hasErrors ? EncodedPairs.decode(response) : response;
     }
 
     @Override
@@ -169,14 +176,17 @@ final class KvScan extends NamedHandler<ScanRequest, ScanResponse> {
   /// Collects every pair, or every `sample_step`-th.
   private static final class Sink implements MvccScanner.Sink {
     private final MvccReadOptions at;
-    private final TxnPairCollector pairs;
+    private final EncodedPairs pairs;
     private final long limit;
     private final long step;
     private long values;
+    private long results;
+    private long bytesRead;
+    private boolean hasErrors;
     private @Nullable Key last;
     private @Nullable KeyError failure;
 
-    Sink(ScanRequest request, MvccReadOptions at, TxnPairCollector pairs) {
+    Sink(ScanRequest request, MvccReadOptions at, EncodedPairs pairs) {
       this.at = at;
       this.pairs = pairs;
       this.limit = Integer.toUnsignedLong(request.getLimit());
@@ -185,7 +195,7 @@ final class KvScan extends NamedHandler<ScanRequest, ScanResponse> {
 
     @Override
     public boolean accept(Key key, GetResult found) {
-      boolean more = add(key, found) && pairs.size() < limit;
+      boolean more = add(key, found) && results < limit;
       if (!more) {
         last = key;
       }
@@ -195,7 +205,10 @@ final class KvScan extends NamedHandler<ScanRequest, ScanResponse> {
     private boolean add(Key key, GetResult found) {
       if (found instanceof GetResult.Value value) {
         if (values++ % step == 0) {
-          pairs.add(TxnProtoConverter.toClientKey(key), value, false);
+          byte[] clientKey = StoredKeys.clientKey(key);
+          pairs.add(clientKey, value.bytes(), value.bytes().length);
+          bytesRead += (long) clientKey.length + value.bytes().length;
+          results++;
         }
         return true;
       }
@@ -206,7 +219,9 @@ final class KvScan extends NamedHandler<ScanRequest, ScanResponse> {
         return false;
       }
       if (error != null) {
-        pairs.add(error);
+        pairs.add(Refusals.failedPair(error));
+        hasErrors = true;
+        results++;
       }
       return true;
     }

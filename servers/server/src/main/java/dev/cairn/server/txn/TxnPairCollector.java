@@ -10,7 +10,7 @@ import java.util.List;
 import kvproto.kvrpcpb.KeyError;
 import kvproto.kvrpcpb.KvPair;
 
-/// Collects the pairs of a transactional read. Not thread-safe.
+/// Collects the pairs of a transactional batch get. Not thread-safe.
 final class TxnPairCollector {
   private final ResponseItems<KvPair> pairs;
   private long bytesRead;
@@ -34,10 +34,6 @@ final class TxnPairCollector {
   /// Adds a key error in place of a pair.
   void add(KeyError error) {
     pairs.add(Refusals.failedPair(error));
-  }
-
-  int size() {
-    return pairs.size();
   }
 
   /// The size of the keys and values read.

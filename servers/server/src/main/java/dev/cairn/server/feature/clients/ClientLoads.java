@@ -88,7 +88,8 @@ final class ClientLoads {
 
   private static long scannedKeys(Message response) {
     return switch (response) {
-      case ScanResponse scan -> scan.getPairsCount();
+      case ScanResponse scan ->
+          scan.getPairsCount() + EncodedPairs.count(scan, ScanResponse.PAIRS_FIELD_NUMBER);
       case RawScanResponse scan -> EncodedPairs.count(scan, RawScanResponse.KVS_FIELD_NUMBER);
       case RawBatchScanResponse scan ->
           EncodedPairs.count(scan, RawBatchScanResponse.KVS_FIELD_NUMBER);
