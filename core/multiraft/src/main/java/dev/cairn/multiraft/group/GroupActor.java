@@ -38,14 +38,23 @@ public final class GroupActor<C, R> implements Actor<GroupInput<C, R>> {
       RaftStateMachine.Factory<C, R> factory) {
     var box = poller.createMailbox(this);
     this.mailbox = box;
-    this.group =
-        new Group(
-            start, config, jitter, services, event -> box.post(new GroupInput.Event<>(event)));
+    this.group = new Group(start, config, jitter, services, this::post);
     this.node = group.node();
     this.hibernation = group.hibernation();
     this.stateMachine = factory.create(group, new GroupInbox<>(box, group.progress()));
     this.ready = group.attach(stateMachine, box);
     this.earlyElection = new EarlyElection(group);
+  }
+
+  /// Any thread. An event that nothing waits for is delivered with the poller's next round. The
+  /// commit index is read after the event is queued, so a turn that raises it later finds the
+  /// event.
+  private void post(GroupEvent event) {
+    mailbox.postWithoutWake(new GroupInput.Event<>(event));
+    if (!(event instanceof GroupEvent.Persisted(_, var urgentFromCommit))
+        || group.progress().committed() >= urgentFromCommit) {
+      mailbox.wakePoller();
+    }
   }
 
   /// Any thread.
@@ -104,7 +113,7 @@ public final class GroupActor<C, R> implements Actor<GroupInput<C, R>> {
         }
       }
       case GroupEvent.QuorumSilent(var isStoreSilent) -> onQuorumSilent(isStoreSilent);
-      case GroupEvent.Persisted(var output) -> ready.onPersisted(output);
+      case GroupEvent.Persisted(var output, _) -> ready.onPersisted(output);
       case GroupEvent.MayPropose _ -> {}
       case GroupEvent.Applied _ -> ready.observeApplied();
       case GroupEvent.Prefetched(var term, var entries) -> {

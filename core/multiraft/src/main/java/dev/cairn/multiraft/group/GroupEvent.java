@@ -50,7 +50,9 @@ public sealed interface GroupEvent {
 
   /// The writes of the node's outputs up to this number are durable; 0 for a write of the state
   /// machine.
-  record Persisted(long output) implements GroupEvent {}
+  ///
+  /// @param urgentFromCommit nothing waits for this event until the commit index has reached this
+  record Persisted(long output, long urgentFromCommit) implements GroupEvent {}
 
   /// The [ProposalPacer] no longer holds this group's writes.
   record MayPropose() implements GroupEvent {}

@@ -47,14 +47,21 @@ final class LogPersister {
   }
 
   /// Writes what `output` requires, and then sends `replies`.
-  void persist(Ready output, List<GroupMessage> replies) {
+  void persist(Ready output, List<GroupMessage> replies, boolean isFollower) {
     remember(output.hardState());
     if (output.mustSync()) {
       long weight = services.backlog().add(output.entries());
-      submit(changes(output.entries()), replies, output.number(), weight);
+      // A follower's reply leaves from the log writer. Only the apply of its entries waits here.
+      long urgentFromCommit =
+          isFollower && !output.entries().isEmpty() ? output.entries().getFirst().index() : 0;
+      submit(
+          changes(output.entries()),
+          replies,
+          new GroupEvent.Persisted(output.number(), urgentFromCommit),
+          weight);
     } else if (!replies.isEmpty() && inFlight > 0) {
       if (inFlight < DEFERRED_REPLIES_MAX) {
-        submit(_ -> {}, replies, output.number(), 0);
+        submit(_ -> {}, replies, output.number());
       }
     } else {
       replies.forEach(services.transport()::send);
@@ -72,17 +79,16 @@ final class LogPersister {
           changes.accept(batch);
         },
         replies,
-        output.number(),
-        0);
+        output.number());
   }
 
   void truncate(long index, long term) {
     view.truncate(index, term);
-    submit(batch -> batch.truncate(group, index, term), List.of(), NO_OUTPUT, 0);
+    submit(batch -> batch.truncate(group, index, term), List.of(), NO_OUTPUT);
   }
 
   void writeNote(byte[] note) {
-    submit(batch -> batch.note(group, note), List.of(), NO_OUTPUT, 0);
+    submit(batch -> batch.note(group, note), List.of(), NO_OUTPUT);
   }
 
   void onPersisted(long output) {
@@ -114,13 +120,20 @@ final class LogPersister {
     };
   }
 
+  private void submit(Consumer<RaftLog.Batch> changes, List<GroupMessage> replies, long output) {
+    submit(changes, replies, new GroupEvent.Persisted(output, 0), 0);
+  }
+
   private void submit(
-      Consumer<RaftLog.Batch> changes, List<GroupMessage> replies, long output, long weight) {
+      Consumer<RaftLog.Batch> changes,
+      List<GroupMessage> replies,
+      GroupEvent.Persisted event,
+      long weight) {
     inFlight++;
     Runnable onDurable =
         () -> {
           services.backlog().remove(weight);
-          events.accept(new GroupEvent.Persisted(output));
+          events.accept(event);
         };
     services.persist().accept(new PersistRequest(changes, replies, onDurable));
   }

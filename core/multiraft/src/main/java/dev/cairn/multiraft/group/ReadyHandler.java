@@ -119,7 +119,7 @@ final class ReadyHandler {
       installSnapshot(output.snapshot(), output);
       return;
     }
-    persister.persist(output, addresser.addressAll(output.afterPersisted()));
+    persister.persist(output, addresser.addressAll(output.afterPersisted()), !group.isLeader());
     group.progress().setCommit(node.heardCommit());
     var committed = output.committed();
     if (!committed.isEmpty()) {

@@ -23,7 +23,11 @@ public final class Mailbox<M> {
 
   /// Posts a message that must not be dropped, such as a response that the actor awaits.
   public void post(M message) {
-    add(message);
+    postWithoutWake(message);
+    wakePoller();
+  }
+
+  public void wakePoller() {
     poller.wake();
   }
 
@@ -42,11 +46,12 @@ public final class Mailbox<M> {
     if (closed || queue.size() >= limit) {
       return false;
     }
-    add(message);
+    postWithoutWake(message);
     return true;
   }
 
-  private void add(M message) {
+  /// Like [#post], but the message waits for the poller's next round, or at most its next tick.
+  public void postWithoutWake(M message) {
     queue.offer(message);
     if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
       poller.enqueue(this);

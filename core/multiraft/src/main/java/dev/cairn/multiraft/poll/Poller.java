@@ -56,6 +56,9 @@ public final class Poller<M> {
     startTicking(interval);
     endOfRound.run();
     metrics.onTickRound(startNanos);
+    if (!ready.isEmpty()) {
+      wake();
+    }
   }
 
   /// Creates a mailbox for `actor`. Messages are delivered at once; ticks start with [#add].

@@ -211,6 +211,18 @@ final class PollerTest {
   }
 
   @Test
+  void aMessageWithoutAWakeUpIsDeliveredAfterTheNextTickAlsoIfItsActorDoesNotTick() {
+    var box = poller.createMailbox(new RecordingActor("actor"));
+    poller.startTicking(TICK);
+    box.postWithoutWake("a");
+    loop.runReady();
+    assertThat(events).isEmpty();
+    loop.advance(TICK);
+    loop.runReady();
+    assertThat(events).contains("actor gets a");
+  }
+
+  @Test
   void aClosedMailboxStopsTicking() {
     var box = join(poller, new RecordingActor("actor"));
     poller.startTicking(TICK);
