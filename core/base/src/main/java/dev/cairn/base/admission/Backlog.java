@@ -12,9 +12,9 @@ import java.util.function.Consumer;
 /// | long, of a steady length | oldest | A fixed number of callers take turns. The other order would starve some. |
 /// | long, and growing, shrinking or too long for the deadlines | newest | In a burst, and after it, all calls would otherwise be slow. |
 ///
-/// The second row needs [known deadlines][AdmissionPolicy#knowsDeadlines], or large work. Otherwise
-/// a queue that moves but stays long refuses its old waiters, while their callers are still there
-/// to be told.
+/// The second row needs [known deadlines][AdmissionPolicy#knowsDeadlines], or only large work.
+/// Otherwise a queue that moves but stays long refuses its old waiters, while their callers are
+/// still there to be told.
 final class Backlog {
   /// A queue is long once its oldest entry has waited for this time.
   private static final long LONG_WAIT_NANOS = 200_000_000;
@@ -38,6 +38,7 @@ final class Backlog {
   private int lengthAtPeriodStart;
   private int admittedInPeriod;
   private boolean wasFullInPeriod;
+  private boolean hadSmallWorkInPeriod;
   private boolean isSteady;
 
   /// Whether waiters are refused as soon as their wait is long. It lasts until the queue is empty.
@@ -66,6 +67,7 @@ final class Backlog {
       wasFullInPeriod = true;
       return false;
     }
+    hadSmallWorkInPeriod |= !isLarge(waiter);
     waiters.addLast(waiter);
     return true;
   }
@@ -135,7 +137,7 @@ final class Backlog {
     boolean canTakeTurns =
         knowsDeadlines
             ? drainNanos <= waitNanosMax
-            : isLarge(waiters.getFirst()) && drainNanos <= waitNanosMax / 2;
+            : !hadSmallWorkInPeriod && drainNanos <= waitNanosMax / 2;
     isSteady = canTakeTurns && !wasFullInPeriod && hasSteadyLength();
     cutsWaits |= !knowsDeadlines && drainNanos > LONG_WAIT_NANOS;
   }
@@ -154,5 +156,6 @@ final class Backlog {
     lengthAtPeriodStart = waiters.size();
     admittedInPeriod = 0;
     wasFullInPeriod = false;
+    hadSmallWorkInPeriod = false;
   }
 }

@@ -46,14 +46,14 @@ public final class GroupActor<C, R> implements Actor<GroupInput<C, R>> {
     this.earlyElection = new EarlyElection(group);
   }
 
-  /// Any thread. An event that nothing waits for is delivered with the poller's next round. The
+  /// Any thread. An event that nothing waits for is delivered with the group's next turn. The
   /// commit index is read after the event is queued, so a turn that raises it later finds the
   /// event.
   private void post(GroupEvent event) {
-    mailbox.postWithoutWake(new GroupInput.Event<>(event));
+    mailbox.postForNextTurn(new GroupInput.Event<>(event));
     if (!(event instanceof GroupEvent.Persisted(_, var urgentFromCommit))
         || group.progress().committed() >= urgentFromCommit) {
-      mailbox.wakePoller();
+      mailbox.wake();
     }
   }
 

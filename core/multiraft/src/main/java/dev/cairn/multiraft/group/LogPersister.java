@@ -47,13 +47,14 @@ final class LogPersister {
   }
 
   /// Writes what `output` requires, and then sends `replies`.
-  void persist(Ready output, List<GroupMessage> replies, boolean isFollower) {
+  ///
+  /// @param onlyApplyWaits whether the node needs to learn of the write only to apply its entries
+  void persist(Ready output, List<GroupMessage> replies, boolean onlyApplyWaits) {
     remember(output.hardState());
     if (output.mustSync()) {
       long weight = services.backlog().add(output.entries());
-      // A follower's reply leaves from the log writer. Only the apply of its entries waits here.
       long urgentFromCommit =
-          isFollower && !output.entries().isEmpty() ? output.entries().getFirst().index() : 0;
+          onlyApplyWaits && !output.entries().isEmpty() ? output.entries().getFirst().index() : 0;
       submit(
           changes(output.entries()),
           replies,

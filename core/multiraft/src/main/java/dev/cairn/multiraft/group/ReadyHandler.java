@@ -8,6 +8,7 @@ import dev.cairn.raft.RaftNode;
 import dev.cairn.raft.Ready;
 import dev.cairn.raft.log.Entry;
 import dev.cairn.raft.log.SnapshotMeta;
+import dev.cairn.raft.role.RoleKind;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -119,7 +120,9 @@ final class ReadyHandler {
       installSnapshot(output.snapshot(), output);
       return;
     }
-    persister.persist(output, addresser.addressAll(output.afterPersisted()), !group.isLeader());
+    // A follower's replies leave from the log writer.
+    boolean onlyApplyWaits = node.role() == RoleKind.FOLLOWER && !node.hasPendingChange();
+    persister.persist(output, addresser.addressAll(output.afterPersisted()), onlyApplyWaits);
     group.progress().setCommit(node.heardCommit());
     var committed = output.committed();
     if (!committed.isEmpty()) {

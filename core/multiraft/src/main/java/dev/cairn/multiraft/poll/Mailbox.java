@@ -23,11 +23,7 @@ public final class Mailbox<M> {
 
   /// Posts a message that must not be dropped, such as a response that the actor awaits.
   public void post(M message) {
-    postWithoutWake(message);
-    wakePoller();
-  }
-
-  public void wakePoller() {
+    add(message);
     poller.wake();
   }
 
@@ -46,13 +42,28 @@ public final class Mailbox<M> {
     if (closed || queue.size() >= limit) {
       return false;
     }
-    postWithoutWake(message);
+    add(message);
     return true;
   }
 
-  /// Like [#post], but the message waits for the poller's next round, or at most its next tick.
-  public void postWithoutWake(M message) {
+  /// Queues a message for the actor's next turn. That comes with another message, with [#wake], or
+  /// after the actor's next tick.
+  public void postForNextTurn(M message) {
     queue.offer(message);
+  }
+
+  /// Gives the actor a turn.
+  public void wake() {
+    schedule();
+    poller.wake();
+  }
+
+  private void add(M message) {
+    queue.offer(message);
+    schedule();
+  }
+
+  private void schedule() {
     if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
       poller.enqueue(this);
     }
@@ -100,6 +111,9 @@ public final class Mailbox<M> {
     if (!closed && !paused) {
       actor.tick();
       actor.endTurn();
+      if (!queue.isEmpty()) {
+        wake();
+      }
     }
   }
 }

@@ -56,9 +56,6 @@ public final class Poller<M> {
     startTicking(interval);
     endOfRound.run();
     metrics.onTickRound(startNanos);
-    if (!ready.isEmpty()) {
-      wake();
-    }
   }
 
   /// Creates a mailbox for `actor`. Messages are delivered at once; ticks start with [#add].

@@ -211,15 +211,20 @@ final class PollerTest {
   }
 
   @Test
-  void aMessageWithoutAWakeUpIsDeliveredAfterTheNextTickAlsoIfItsActorDoesNotTick() {
-    var box = poller.createMailbox(new RecordingActor("actor"));
+  void aMessageForTheNextTurnComesWithAnotherMessageOrAfterATick() {
+    var box = join(poller, new RecordingActor("actor"));
     poller.startTicking(TICK);
-    box.postWithoutWake("a");
+    box.postForNextTurn("a");
     loop.runReady();
     assertThat(events).isEmpty();
+    box.post("b");
+    loop.runReady();
+    assertThat(events).startsWith("actor gets a", "actor gets b");
+
+    box.postForNextTurn("c");
     loop.advance(TICK);
     loop.runReady();
-    assertThat(events).contains("actor gets a");
+    assertThat(events).contains("actor gets c");
   }
 
   @Test

@@ -33,6 +33,9 @@ public final class MvccScanner {
 
   private static final int CHUNK_ROWS_MAX = 256;
 
+  /// A long run of deleted keys is likely to go on, so it is read in growing batches.
+  private static final int DELETED_KEYS_PER_RECORD_AHEAD = 64;
+
   private final Snapshot snapshot;
   private final KeyRange range;
   private final NavigableMap<Key, Lock> memoryLocks;
@@ -87,7 +90,8 @@ public final class MvccScanner {
     scanForward(CHUNK_ROWS_MAX, sink);
   }
 
-  /// The same, reading ahead no further than the `expected` number of results.
+  /// The same, reading ahead no further than the `expected` number of results, except in a long run
+  /// of deleted keys.
   public void scanForward(long expected, Sink sink) {
     var records = new ReadAheadCursor(snapshot.cursor(ColumnFamily.WRITE, range));
     try (var writes = TxnCursor.writes(records);
@@ -139,8 +143,7 @@ public final class MvccScanner {
     int keysSinceRow = 0;
     Key key;
     do {
-      // A run of deleted keys is likely to go on for as long as it has lasted.
-      records.expect(size - rows.size() - 1 + keysSinceRow++);
+      records.expect(size - rows.size() - 1 + keysSinceRow++ / DELETED_KEYS_PER_RECORD_AHEAD);
       key = StoredKeys.key(writes.key());
       try {
         var row = readKey(writes, key);

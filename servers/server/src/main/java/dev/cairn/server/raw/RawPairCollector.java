@@ -44,7 +44,8 @@ final class RawPairCollector implements RawRangeScan.Sink {
       pairs.add(key, EMPTY, 0);
       count(key, 0);
     } else if (inBatch != null) {
-      pairs.addCopy(key, inBatch.array(), inBatch.position(), inBatch.remaining());
+      pairs.addCopy(
+          key, inBatch.array(), inBatch.arrayOffset() + inBatch.position(), inBatch.remaining());
       count(key, inBatch.remaining());
     } else {
       byte[] stored = pair.value();
