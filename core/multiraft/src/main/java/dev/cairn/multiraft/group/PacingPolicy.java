@@ -27,8 +27,12 @@ public interface PacingPolicy {
     private static final int DELAYS_PER_PAUSE_MAX = 20;
     private static final long SHORT_PAUSE_NANOS_MAX = 10_000_000;
 
-    /// A few writers would gain little, also if other work keeps the cores busy.
-    private static final long NANOS_PER_WRITE_MAX = 1_000_000;
+    /// Each write allows this much of a long pause. A few writers would gain little, also if other
+    /// work keeps the cores busy.
+    private static final long NANOS_PER_WRITE = 1_000_000;
+
+    /// Or this many scheduling delays, if that is more. A slow store has few writes in a round.
+    private static final int DELAYS_PER_WRITE = 5;
 
     @Override
     public long pauseNanos(int writes, long schedulingDelayNanos) {
@@ -37,7 +41,8 @@ public interface PacingPolicy {
       }
       long delays = schedulingDelayNanos * Math.min(writes, DELAYS_PER_PAUSE_MAX);
       long shortPause = Math.min(delays, SHORT_PAUSE_NANOS_MAX);
-      long longPause = Math.min(affordableNanos.getAsLong(), writes * NANOS_PER_WRITE_MAX);
+      long perWrite = Math.max(NANOS_PER_WRITE, DELAYS_PER_WRITE * schedulingDelayNanos);
+      long longPause = Math.min(affordableNanos.getAsLong(), writes * perWrite);
       return Math.min(Math.max(shortPause, longPause), pauseMax.toNanos());
     }
   }

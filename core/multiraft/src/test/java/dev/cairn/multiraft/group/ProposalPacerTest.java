@@ -74,6 +74,7 @@ final class ProposalPacerTest {
     "idle cores, 500, 2000, 0, 10",
     "busy cores, 500, 200, 30, 30",
     "busy cores but few writers, 12, 200, 30, 12",
+    "few writes because the store is slow, 8, 600, 30, 24",
     "the limit, 500, 200, 80, 50"
   })
   void aPauseIsLongOnlyWhileManyWritersKeepTheCoresBusy(
