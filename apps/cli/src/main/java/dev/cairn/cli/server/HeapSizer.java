@@ -23,10 +23,13 @@ final class HeapSizer {
   /// The least room for new objects.
   private static final long ROOM_BYTES_PER_CORE = 64L << 20;
 
-  /// The room grows up to this factor while there are several collections in an interval.
+  /// The room grows up to this factor while there is more than one collection per interval.
   private static final double SCALE_MAX = 16;
 
   private static final double SCALE_DECAY = 0.8;
+
+  /// Collecting the old generation takes several cycles in a row, so their rate is smoothed.
+  private static final double RATE_DECAY = 0.85;
 
   /// Earlier versions may ignore a change of the limit, or collect continuously (JDK-8358529,
   /// JDK-8372543).
@@ -39,6 +42,7 @@ final class HeapSizer {
   private final long heapBytesMax;
   private long limitBytes;
   private long lastCollections;
+  private double collectionRate;
   private double scale = 1;
 
   HeapSizer(
@@ -92,8 +96,11 @@ final class HeapSizer {
   void adjust() {
     long recent = collections.getAsLong() - lastCollections;
     lastCollections += recent;
-    if (recent != 1) {
-      scale = Math.clamp(scale * (recent > 1 ? 2 : SCALE_DECAY), 1, SCALE_MAX);
+    collectionRate = collectionRate * RATE_DECAY + recent * (1 - RATE_DECAY);
+    if (recent > 1 && collectionRate > 1) {
+      scale = Math.min(scale * 2, SCALE_MAX);
+    } else if (recent == 0) {
+      scale = Math.max(scale * SCALE_DECAY, 1);
     }
     long surviving = survivingBytes.getAsLong();
     long room = Math.max((long) (roomBytes * scale), surviving / 2);

@@ -41,13 +41,22 @@ final class HeapSizerTest {
 
   @Test
   void frequentCollectionsGetMoreRoomUntilTheyEnd() {
-    for (int i = 0; i < 3; i++) {
+    for (int i = 0; i < 4; i++) {
       collections += 4;
       survive(40);
     }
     assertThat(limitsMib.getLast()).isEqualTo(1024);
     survive(new long[20]);
     assertThat(limitsMib.getLast()).isLessThanOrEqualTo(192);
+  }
+
+  @Test
+  void theCyclesOfOneOldCollectionGetNoMoreRoom() {
+    for (int cycles : new int[] {0, 1, 0, 3, 2, 0}) {
+      collections += cycles;
+      survive(40);
+    }
+    assertThat(limitsMib).containsExactly(168L);
   }
 
   @Test
