@@ -30,6 +30,9 @@ public final class LockedKeyFilter {
   /// Keys last recorded in this round or earlier have no lock; 0 if unknown.
   private volatile long clearedRound;
 
+  /// The last round in which any key was recorded.
+  private final AtomicLong lastRecordedRound = new AtomicLong();
+
   private volatile boolean hasListeners;
 
   /// Stores rounds as its timestamps. Allocated on the first lock.
@@ -87,8 +90,12 @@ public final class LockedKeyFilter {
   }
 
   private void recordLock(Key key) {
+    long now = round;
     var table = lastLockedRound;
-    (table == null ? newTable() : table).add(key, round);
+    (table == null ? newTable() : table).add(key, now);
+    if (lastRecordedRound.get() < now) {
+      lastRecordedRound.accumulateAndGet(now, Math::max);
+    }
   }
 
   private synchronized LatestTimestampTable newTable() {
@@ -110,6 +117,12 @@ public final class LockedKeyFilter {
     }
     var table = lastLockedRound;
     return table != null && table.upperBound(key) > threshold;
+  }
+
+  /// Like [#mayBeLocked], for any key of the store.
+  public boolean mayHaveLocks() {
+    long threshold = clearedRound;
+    return threshold == 0 || lastRecordedRound.get() > threshold;
   }
 
   /// Begins a scan of all locks. Call it before reading the engine, and run one scan at a time.

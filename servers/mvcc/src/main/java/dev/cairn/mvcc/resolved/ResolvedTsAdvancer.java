@@ -34,10 +34,10 @@ import org.slf4j.LoggerFactory;
 /// Advances the resolved ts of each Region that this store leads, by a [ResolvedTsRound]. The
 /// store's resolved ts is their minimum.
 ///
-/// Each round scans all locks of the store in one pass; usually only keys being written have one.
-/// Locks in Regions led elsewhere do not count, but are reported to
-/// [dev.cairn.mvcc.read.LockedKeyFilter]. A Region with very many locks is scanned only in some
-/// rounds, so that it does not delay the others.
+/// Unless the store has no locks, each round scans them in one pass; usually they are few. Locks in
+/// Regions led elsewhere do not count, but are reported to [dev.cairn.mvcc.read.LockedKeyFilter]. A
+/// Region with very many locks is scanned only in some rounds, so that it does not delay the
+/// others.
 ///
 /// Leadership is not confirmed here, so the values may be too high just after a leader change. The
 /// store's value is only a hint for choosing a timestamp, and the receiver of a Region's value must
@@ -208,7 +208,12 @@ public final class ResolvedTsAdvancer implements AutoCloseable {
       oldest.put(view, flashback == 0 ? Timestamps.MAX : flashback);
       byStart.put(view.region().range().start(), view);
     });
-    var scan = dependencies.concurrencyManager().lockedKeyFilter().beginScan();
+    var lockedKeys = dependencies.concurrencyManager().lockedKeyFilter();
+    if (!lockedKeys.mayHaveLocks()) {
+      // The scan would pass all deleted locks, and in the end cause a flush.
+      return oldest;
+    }
+    var scan = lockedKeys.beginScan();
     try (var cursor = leaderViews.getFirst().reads().cursor(ColumnFamily.LOCK, KeyRange.ALL)) {
       RegionView previous = null;
       long locks = 0;

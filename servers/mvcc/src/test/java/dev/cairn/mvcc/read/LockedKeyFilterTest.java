@@ -48,6 +48,24 @@ class LockedKeyFilterTest {
   }
 
   @Test
+  void storeHasNoLocksOnlyOnceScansMissAll() {
+    scan(A);
+    scan(A);
+    assertThat(locked.mayHaveLocks()).isTrue();
+    scan();
+    assertThat(locked.mayHaveLocks()).isFalse();
+
+    var inFlight = putting(B);
+    for (int i = 0; i < 3; i++) {
+      assertThat(locked.mayHaveLocks()).isTrue();
+      scan();
+    }
+    inFlight.over();
+    scan();
+    assertThat(locked.mayHaveLocks()).isFalse();
+  }
+
+  @Test
   void findsALockOlderThanTheListener() {
     scan(A);
     scan(A);
