@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 /// Finds out whether this process helps to keep all cores of the machine busy. Unlike in
 /// [SystemLoad], the time of threads with a lower priority counts as idle. Not thread-safe.
 public final class CpuSaturation {
-  private static final double IDLE_SHARE_MAX = 0.15;
+  private static final double IDLE_SHARE_MAX = 0.06;
 
   /// With less, it is other programs that keep the cores busy.
   private static final double OWN_SHARE_MIN = 0.125;

@@ -16,10 +16,10 @@ final class CpuSaturationTest {
 
   @ParameterizedTest(name = "{0}")
   @CsvSource({
-    "busy cores, 180 0 10 110 0 0 0 0, 20, true",
-    "busy with other programs, 180 0 10 110 0 0 0 0, 10, false",
-    "idle time, 170 0 10 120 0 0 0 0, 50, false",
-    "low priorities and waits for the disk, 170 10 10 100 10 0 0 0, 50, false",
+    "busy cores, 185 0 10 105 0 0 0 0, 20, true",
+    "busy with other programs, 185 0 10 105 0 0 0 0, 10, false",
+    "idle time, 180 0 10 110 0 0 0 0, 50, false",
+    "low priorities and waits for the disk, 180 5 10 100 5 0 0 0, 50, false",
     "no new ticks, 100 0 0 100 0 0 0 0, 0, false"
   })
   void onlyTheTimeSinceTheLastCallCounts(String reason, String ticks, long own, boolean expected)
