@@ -15,13 +15,13 @@ public final class ApplyContext {
   private static final long BATCH_BYTES_MAX = 4L << 20;
 
   private final Engine engine;
-  private final WriteBatch batch;
+  private final LockMergingBatch batch;
   private final Map<Long, Consumer<WriteBatch>> lastChanges = new TreeMap<>();
   private final List<Runnable> afterWrite = new ArrayList<>();
 
   ApplyContext(Engine engine) {
     this.engine = engine;
-    this.batch = engine.batch();
+    this.batch = new LockMergingBatch(engine);
   }
 
   /// The batch in which tasks stage their changes.
@@ -49,10 +49,7 @@ public final class ApplyContext {
   public void writeBatch() {
     lastChanges.values().forEach(stage -> stage.accept(batch));
     lastChanges.clear();
-    if (batch.count() > 0) {
-      engine.write(batch);
-      batch.clear();
-    }
+    batch.write();
     for (int i = 0; i < afterWrite.size(); i++) {
       afterWrite.get(i).run();
     }

@@ -11,7 +11,9 @@ import org.jspecify.annotations.Nullable;
 /// Runs apply tasks on one thread, each group's in submission order. A group always uses the same
 /// worker.
 public final class ApplyWorker {
-  private static final Duration DEFERRAL = Duration.ofMillis(50);
+  /// Several times the life of a lock on a busy store; see [LockMergingBatch].
+  private static final Duration DEFERRAL = Duration.ofMillis(250);
+
   private static final int CHUNK = 256;
   private static final int TASKS_PER_ROUND = 1024;
 
@@ -55,8 +57,13 @@ public final class ApplyWorker {
     deferred.release(group);
   }
 
-  private void releaseDeferred() {
+  /// The same for all groups.
+  public void expediteAll() {
     deferred.releaseAll();
+  }
+
+  private void releaseDeferred() {
+    deferred.releaseAsScheduled();
     wake();
   }
 

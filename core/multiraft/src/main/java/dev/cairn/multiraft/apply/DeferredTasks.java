@@ -18,7 +18,7 @@ final class DeferredTasks {
     this.queue = queue;
   }
 
-  /// Returns whether the caller must schedule [#releaseAll].
+  /// Returns whether the caller must schedule [#releaseAsScheduled].
   synchronized boolean add(long group, ApplyTask task) {
     byGroup.computeIfAbsent(group, _ -> new ArrayList<>()).add(task);
     boolean isFirst = !isReleaseDue;
@@ -36,6 +36,10 @@ final class DeferredTasks {
   synchronized void releaseAll() {
     byGroup.values().forEach(tasks -> tasks.forEach(queue));
     byGroup.clear();
+  }
+
+  synchronized void releaseAsScheduled() {
+    releaseAll();
     isReleaseDue = false;
   }
 }

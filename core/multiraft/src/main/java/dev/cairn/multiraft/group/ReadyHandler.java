@@ -135,7 +135,11 @@ final class ReadyHandler {
 
   private void apply(List<Entry> committed) {
     var task = services.backlog().counted(committed, stateMachine.onCommitted(committed));
-    if (mayDeferApply(committed)) {
+    boolean isBacklogLarge = services.backlog().bytes() > DEFERRED_BYTES_MAX;
+    if (isBacklogLarge) {
+      services.worker().expediteAll();
+    }
+    if (!isBacklogLarge && mayDeferApply(committed)) {
       services.worker().defer(group.id(), task);
     } else {
       services.worker().enqueue(group.id(), task);
@@ -146,8 +150,7 @@ final class ReadyHandler {
   private boolean mayDeferApply(List<Entry> committed) {
     if (group.isLeader()
         || group.progress().isWatched()
-        || committed.getLast().index() - group.applied() > DEFERRED_ENTRIES_MAX
-        || services.backlog().bytes() > DEFERRED_BYTES_MAX) {
+        || committed.getLast().index() - group.applied() > DEFERRED_ENTRIES_MAX) {
       return false;
     }
     for (var entry : committed) {

@@ -47,6 +47,20 @@ final class ApplyWorkerTest {
   }
 
   @Test
+  void anEarlyReleaseOfAllGroupsKeepsTheTimer() {
+    worker.defer(1, task(1, "a1"));
+    worker.defer(2, task(2, "b1"));
+    worker.expediteAll();
+    worker.wake();
+    loop.runReady();
+    assertThat(applied).containsExactly("a1", "b1");
+
+    worker.defer(1, task(1, "a2"));
+    loop.runTimer();
+    assertThat(applied).containsExactly("a1", "b1", "a2");
+  }
+
+  @Test
   void aSubmittedTaskRunsAfterTheDeferredOnesOfItsGroup() {
     worker.defer(1, task(1, "a1"));
     worker.defer(2, task(2, "b1"));
