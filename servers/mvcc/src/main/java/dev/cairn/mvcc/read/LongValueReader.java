@@ -3,7 +3,7 @@ package dev.cairn.mvcc.read;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.engine.ColumnFamily;
-import dev.cairn.engine.Cursor;
+import dev.cairn.engine.ReadAheadCursor;
 import dev.cairn.engine.Snapshot;
 import dev.cairn.mvcc.record.StoredKeys;
 import java.util.Arrays;
@@ -22,7 +22,8 @@ final class LongValueReader implements AutoCloseable {
 
   private final Snapshot snapshot;
   private final KeyRange range;
-  private @Nullable Cursor cursor;
+  private @Nullable ReadAheadCursor cursor;
+  private int expected;
 
   /// Whether the cursor is on the value that was read last.
   private boolean isPositioned;
@@ -38,8 +39,14 @@ final class LongValueReader implements AutoCloseable {
     this.range = range;
   }
 
+  /// Says how many values the caller is about to read, so that they can be read ahead.
+  void expect(int values) {
+    expected = values;
+  }
+
   /// The value written at `startTs`. Keys must ascend.
   byte[] read(Key key, long startTs) {
+    expected--;
     byte[] value = lookupsLeft > 0 ? null : moveTo(StoredKeys.version(key, startTs));
     isPositioned = value != null;
     if (value == null) {
@@ -53,12 +60,19 @@ final class LongValueReader implements AutoCloseable {
   private byte @Nullable [] moveTo(byte[] version) {
     var values = cursor;
     if (values == null) {
-      values = snapshot.cursor(ColumnFamily.DEFAULT, range);
+      if (!range.contains(Key.of(version))) {
+        return null;
+      }
+      var rest = new KeyRange(Key.of(version), range.end());
+      values = new ReadAheadCursor(snapshot.cursor(ColumnFamily.DEFAULT, rest));
       cursor = values;
+      values.expect(expected);
+      return values.seekToFirst() ? valueIfAt(values, version) : null;
     }
     if (!isPositioned) {
-      return values.seek(version) && Arrays.equals(values.key(), version) ? values.value() : null;
+      return values.seek(version) ? valueIfAt(values, version) : null;
     }
+    values.expect(expected);
     for (int steps = 0; steps < STEPS_MAX && values.next(); steps++) {
       if (Arrays.equals(values.key(), version)) {
         backoffLookups = 1;
@@ -68,6 +82,10 @@ final class LongValueReader implements AutoCloseable {
     lookupsLeft = backoffLookups;
     backoffLookups = Math.min(2 * backoffLookups, BACKOFF_LOOKUPS_MAX);
     return null;
+  }
+
+  private static byte @Nullable [] valueIfAt(ReadAheadCursor values, byte[] version) {
+    return Arrays.equals(values.key(), version) ? values.value() : null;
   }
 
   @Override

@@ -105,6 +105,7 @@ public final class MvccScanner {
         var rows = more ? readRows(writes, records, size) : List.<Row>of();
         boolean isLast = rows.size() < size;
         var end = isLast ? range.end() : rows.getLast().key().next();
+        values.expect(countLongValues(rows));
         if (!mergeLocks(rows, new KeyRange(start, end), values, getter, sink) || isLast) {
           return;
         }
@@ -113,6 +114,14 @@ public final class MvccScanner {
         more = moveToNextKey(writes, rows.getLast().key());
       }
     }
+  }
+
+  private static int countLongValues(List<Row> rows) {
+    int count = 0;
+    for (var row : rows) {
+      count += row.version().record().shortValue() == null ? 1 : 0;
+    }
+    return count;
   }
 
   /// Passes on each key's newest put or deletion at the read ts, if it was committed after

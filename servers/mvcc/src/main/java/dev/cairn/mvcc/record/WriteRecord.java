@@ -169,9 +169,11 @@ public record WriteRecord(
         : -1;
   }
 
+  private static final Kind[] KINDS = Kind.values();
+
   private static Kind kind(RecordInput in) {
     byte code = in.next();
-    for (var kind : Kind.values()) {
+    for (var kind : KINDS) {
       if (kind.code == code) {
         return kind;
       }
