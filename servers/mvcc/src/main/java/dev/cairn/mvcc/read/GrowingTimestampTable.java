@@ -60,6 +60,17 @@ final class GrowingTimestampTable {
     return latest;
   }
 
+  /// Whether [#upperBound] is before `timestamp`, which is not 0.
+  boolean isBefore(Key key, long timestamp) {
+    for (var table : tables) {
+      if (!Timestamps.isBefore(table.upperBound(), timestamp)
+          && !Timestamps.isBefore(table.upperBound(key), timestamp)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   /// The memory that the tables take now.
   long bytes() {
     return Arrays.stream(tables).mapToLong(LatestTimestampTable::bytes).sum();

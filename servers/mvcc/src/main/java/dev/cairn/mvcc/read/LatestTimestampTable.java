@@ -3,6 +3,7 @@ package dev.cairn.mvcc.read;
 import dev.cairn.base.bytes.Key;
 import dev.cairn.base.tso.Timestamps;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.Stream;
 
@@ -36,6 +37,7 @@ final class LatestTimestampTable {
   private final Object[] locks = Stream.generate(Object::new).limit(LOCKS).toArray();
   private final AtomicLongArray words;
   private final AtomicInteger entries = new AtomicInteger();
+  private final AtomicLong highestTime = new AtomicLong();
   private final int rows;
   private final long baseTs;
 
@@ -52,8 +54,12 @@ final class LatestTimestampTable {
   void add(Key key, long timestamp) {
     long hash = hash(key);
     int row = row(hash);
+    long time = toOffset(timestamp);
+    if (time > highestTime.get()) {
+      highestTime.accumulateAndGet(time, Math::max);
+    }
     synchronized (locks[row / ROW_WORDS % LOCKS]) {
-      add(row, hash, toOffset(timestamp));
+      add(row, hash, time);
     }
   }
 
@@ -100,8 +106,16 @@ final class LatestTimestampTable {
         break;
       }
     }
-    latest = Math.max(latest, words.get(row));
-    return latest == 0 ? 0 : latest == TIME_MASK ? Timestamps.MAX : baseTs + latest;
+    return toTimestamp(Math.max(latest, words.get(row)));
+  }
+
+  /// An upper bound for all keys. Unlike that of one key, it costs no CPU cache miss.
+  long upperBound() {
+    return toTimestamp(highestTime.get());
+  }
+
+  private long toTimestamp(long time) {
+    return time == 0 ? 0 : time == TIME_MASK ? Timestamps.MAX : baseTs + time;
   }
 
   private static long hash(Key key) {

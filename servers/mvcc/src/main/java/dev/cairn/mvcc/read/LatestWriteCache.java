@@ -84,7 +84,6 @@ public final class LatestWriteCache {
   /// Whether all records of the key readable before this call are older than `timestamp`; false if
   /// unknown.
   public boolean hasNoWriteSince(Key key, long timestamp) {
-    return isLoaded
-        && Timestamps.isAfter(timestamp, Timestamps.max(unloadedTs, latest.upperBound(key)));
+    return isLoaded && Timestamps.isAfter(timestamp, unloadedTs) && latest.isBefore(key, timestamp);
   }
 }

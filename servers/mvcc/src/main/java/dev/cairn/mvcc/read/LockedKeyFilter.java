@@ -116,7 +116,9 @@ public final class LockedKeyFilter {
       return true;
     }
     var table = lastLockedRound;
-    return table != null && table.upperBound(key) > threshold;
+    return table != null
+        && lastRecordedRound.get() > threshold
+        && table.upperBound(key) > threshold;
   }
 
   /// Like [#mayBeLocked], for any key of the store.

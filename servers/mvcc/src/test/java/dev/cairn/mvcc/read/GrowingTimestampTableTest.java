@@ -43,6 +43,17 @@ final class GrowingTimestampTableTest {
     assertThat(exact).isGreaterThan(14_000);
   }
 
+  @Test
+  void isBeforeAgreesWithTheUpperBound() {
+    add(0, 15_000);
+    for (int i = 0; i < 16_000; i++) {
+      long bound = table.upperBound(key(i));
+      for (long timestamp : new long[] {NOW - 1, NOW + i, NOW + i + 1, NOW + 20_000}) {
+        assertThat(table.isBefore(key(i), timestamp)).isEqualTo(bound < timestamp);
+      }
+    }
+  }
+
   /// Also for a key whose later record has an earlier timestamp, and goes to another table.
   @Test
   void resultIsAlwaysAnUpperBound() {
