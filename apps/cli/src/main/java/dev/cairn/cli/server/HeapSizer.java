@@ -23,13 +23,18 @@ final class HeapSizer {
   /// The least room for new objects.
   private static final long ROOM_BYTES_PER_CORE = 64L << 20;
 
-  /// The room grows up to this factor while there is more than one collection per interval.
+  /// The room grows up to this factor while the collections per interval exceed [#RATE_MAX].
   private static final double SCALE_MAX = 16;
 
   private static final double SCALE_DECAY = 0.8;
+  private static final double RATE_MAX = 0.55;
+  private static final double RATE_MIN = 0.3;
 
-  /// Collecting the old generation takes several cycles in a row, so their rate is smoothed.
-  private static final double RATE_DECAY = 0.85;
+  /// Collecting the old generation takes several cycles in a row. So the rate is smoothed, and only
+  /// this many cycles of an interval count.
+  private static final int COUNTED_MAX = 2;
+
+  private static final double RATE_DECAY = 0.9;
 
   /// Earlier versions may ignore a change of the limit, or collect continuously (JDK-8358529,
   /// JDK-8372543).
@@ -96,10 +101,10 @@ final class HeapSizer {
   void adjust() {
     long recent = collections.getAsLong() - lastCollections;
     lastCollections += recent;
-    collectionRate = collectionRate * RATE_DECAY + recent * (1 - RATE_DECAY);
-    if (recent > 1 && collectionRate > 1) {
-      scale = Math.min(scale * 2, SCALE_MAX);
-    } else if (recent == 0) {
+    collectionRate += (Math.min(recent, COUNTED_MAX) - collectionRate) * (1 - RATE_DECAY);
+    if (collectionRate > RATE_MAX) {
+      scale = Math.min(scale * (1 + recent / 2.0), SCALE_MAX);
+    } else if (collectionRate < RATE_MIN) {
       scale = Math.max(scale * SCALE_DECAY, 1);
     }
     long surviving = survivingBytes.getAsLong();

@@ -41,13 +41,28 @@ final class HeapSizerTest {
 
   @Test
   void frequentCollectionsGetMoreRoomUntilTheyEnd() {
-    for (int i = 0; i < 4; i++) {
+    for (int i = 0; i < 5; i++) {
       collections += 4;
       survive(40);
     }
     assertThat(limitsMib.getLast()).isEqualTo(1024);
-    survive(new long[20]);
+    survive(new long[30]);
     assertThat(limitsMib.getLast()).isLessThanOrEqualTo(192);
+  }
+
+  @Test
+  void aSteadyLoadGetsRoomForSeveralSeconds() {
+    long allocatedMib = 0;
+    for (int second = 0; second < 100; second++) {
+      survive(40);
+      allocatedMib += 100;
+      if (allocatedMib >= limitsMib.getLast() - 40) {
+        allocatedMib -= limitsMib.getLast() - 40;
+        collections++;
+      }
+    }
+    assertThat(collections).isLessThan(50);
+    assertThat(limitsMib).allMatch(limit -> limit < 800);
   }
 
   @Test
