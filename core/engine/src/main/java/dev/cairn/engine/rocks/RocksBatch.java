@@ -13,29 +13,12 @@ import java.util.List;
 import java.util.Map;
 import org.rocksdb.RocksDBException;
 
-/// A native RocksDB write batch. One JNI call per change is cheaper than encoding the batch in
+/// A native RocksDB write batch. One native call per change is cheaper than encoding the batch in
 /// Java. Not thread-safe.
 ///
 /// Range deletions are held back and joined, because overlapping ones are expensive (see
 /// [RangeDeletionBudget]). Only a later put into such a range depends on the order.
 final class RocksBatch implements WriteBatch {
-  private static final int TRANSFER_BYTES = 256 << 10;
-  private static final ThreadLocal<Transfer> TRANSFER = ThreadLocal.withInitial(Transfer::allocate);
-
-  /// Two views of one direct buffer.
-  private record Transfer(ByteBuffer key, ByteBuffer value) {
-    /// An overloaded store can run out of direct memory. The thread then passes arrays instead.
-    static Transfer allocate() {
-      ByteBuffer buffer;
-      try {
-        buffer = ByteBuffer.allocateDirect(TRANSFER_BYTES);
-      } catch (OutOfMemoryError _) {
-        buffer = ByteBuffer.allocate(0);
-      }
-      return new Transfer(buffer, buffer.duplicate());
-    }
-  }
-
   private final ColumnFamilyHandles families;
   private final RocksErrorMapper failures;
   private final PutListeners.Told putListeners;
@@ -63,24 +46,14 @@ final class RocksBatch implements WriteBatch {
     count++;
   }
 
-  /// Passes the pair in direct memory. JNI would allocate a native copy of an array.
   @Override
   public void put(ColumnFamily family, byte[] key, ByteBuffer value) {
-    int length = value.remaining();
-    var transfer = TRANSFER.get();
-    if (length >= transfer.key.capacity() - key.length) {
+    if (!NativeApi.IS_AVAILABLE || value.remaining() > NativeBatchPut.VALUE_BYTES_MAX) {
       WriteBatch.super.put(family, key, value);
       return;
     }
     beforePut(family, key);
-    transfer.key.clear().put(key).flip();
-    transfer.value.clear().put(key.length, value, value.position(), length);
-    transfer.value.position(key.length).limit(key.length + length);
-    try {
-      batch.put(families.of(family), transfer.key, transfer.value);
-    } catch (RocksDBException e) {
-      throw failures.of("add a value to a batch", e);
-    }
+    NativeBatchPut.put(batch, families.of(family), key, value);
     count++;
   }
 
