@@ -58,6 +58,21 @@ final class ForwardScanTest {
   }
 
   @Test
+  void aValueAfterTheEndOfTheRangeIsLookedUp() {
+    fill(2);
+    // After the write record, but before the value, whose timestamp is lower.
+    var end = Key.of(StoredKeys.version(SingleRegionStore.stored(key(1)), 15));
+    var values = new ArrayList<String>();
+    try (var snapshot = region.kv.engine.snapshot()) {
+      var at = MvccReadOptions.snapshot(30);
+      var range = new KeyRange(Key.EMPTY, end);
+      new MvccScanner(snapshot, range, new TreeMap<>(), region.newest, at, false)
+          .scanVersions(0, (_, _, value) -> values.add(new String(value, UTF_8)));
+    }
+    assertThat(values).containsExactly(0 + LONG, 1 + LONG);
+  }
+
+  @Test
   void locksAreReadOnlyUpToTheLastResult() {
     fill(100);
     assertThat(scan(30, 10, 10)).hasSize(10);

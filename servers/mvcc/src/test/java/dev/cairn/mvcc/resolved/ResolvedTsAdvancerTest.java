@@ -9,7 +9,9 @@ import dev.cairn.base.testing.ManualClock;
 import dev.cairn.base.testing.ManualLoop;
 import dev.cairn.base.tso.Timestamps;
 import dev.cairn.engine.ColumnFamily;
+import dev.cairn.engine.Cursor;
 import dev.cairn.engine.Engine;
+import dev.cairn.engine.ForwardingEngine;
 import dev.cairn.engine.Reads;
 import dev.cairn.engine.Snapshot;
 import dev.cairn.engine.memory.MemoryEngine;
@@ -29,6 +31,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -131,6 +134,32 @@ final class ResolvedTsAdvancerTest {
       batch.delete(ColumnFamily.WRITE, Key.of("committed long ago").bytes());
       engine.write(batch);
     }
+  }
+
+  @Test
+  void aStoreWithoutLocksIsNotScannedUntilItGetsOne() {
+    var scans = new AtomicInteger();
+    var counting =
+        new ForwardingEngine(engine) {
+          @Override
+          public Cursor cursor(ColumnFamily family, KeyRange range) {
+            scans.incrementAndGet();
+            return super.cursor(family, range);
+          }
+        };
+    leaders = () -> List.of(new View(counting, KeyRange.ALL, 0));
+    engine.onPut(ColumnFamily.LOCK, memory.lockedKeyFilter().listeners(Key::of));
+    advance();
+    advance();
+    scans.set(0);
+    now = 200;
+    assertThat(advance()).isEqualTo(200);
+    assertThat(scans).hasValue(0);
+
+    put(stored("a"), lock(Lock.Kind.PUT, 250).encode());
+    now = 300;
+    assertThat(advance()).isLessThanOrEqualTo(250);
+    assertThat(scans).hasValue(1);
   }
 
   @Test
