@@ -23,7 +23,7 @@ final class RocksBatchTest {
     try (var engine = RocksEngine.open(directory, RocksOptions.withoutWal())) {
       for (var family : ColumnFamily.values()) {
         for (byte i = 0; i < buffers.size(); i++) {
-          byte[] key = {i, (byte) family.ordinal()};
+          byte[] key = (family.name() + i).getBytes(UTF_8);
           try (var batch = engine.batch()) {
             batch.put(family, key, buffers.get(i));
             batch.put(family, new byte[0], ByteBuffer.allocate(0));
