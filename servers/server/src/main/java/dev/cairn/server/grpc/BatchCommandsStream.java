@@ -45,7 +45,7 @@ final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> 
   private long heldInTransit;
   private boolean readPaused;
   private boolean halfClosed;
-  private boolean draining;
+  private volatile boolean draining;
   private volatile boolean ended;
 
   BatchCommandsStream(
@@ -109,10 +109,8 @@ final class BatchCommandsStream implements StreamObserver<BatchCommandsRequest> 
 
   /// Starts no more commands, and ends the stream once the started ones are answered. Any thread.
   void drain() {
-    eventLoop.execute(() -> {
-      draining = true;
-      flush();
-    });
+    draining = true;
+    eventLoop.execute(this::flush);
   }
 
   private void end() {
