@@ -4,11 +4,19 @@ import static dev.cairn.cli.terminal.Exit.FAILED;
 import static dev.cairn.cli.terminal.Exit.OK;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.client.ApiVersion;
 import dev.cairn.client.error.UndeterminedException;
+import dev.cairn.client.routing.KeyCodec;
+import dev.cairn.tools.undo.WriteTracking;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
+import kvproto.cairnpb.FindWrittenRequest;
+import kvproto.cairnpb.RawUndoGrpc;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,6 +35,32 @@ final class RawUndoFailoverTest {
         return;
       } catch (UndeterminedException e) {
         assertThat(attempts).as(e.toString()).isLessThan(10);
+      }
+    }
+  }
+
+  @Test
+  void followersDoNotTrackWritesFromBeforeTheStart() throws Exception {
+    var codec = new KeyCodec(ByteString.copyFromUtf8("r\0\0\0"), true, 0, 0);
+    for (int id = 1; id <= 5; id++) {
+      put("early" + id, "v");
+      new WriteTracking(db.connection, id, KeyRange.ALL).start();
+      put("late" + id, "v");
+
+      var keys =
+          Stream.of("early" + id, "late" + id)
+              .map(key -> codec.toStored(codec.toWire(ByteString.copyFromUtf8(key))))
+              .map(key -> ByteString.copyFrom(key.bytes()))
+              .toList();
+      var find = FindWrittenRequest.newBuilder().setTracker(id).addAllKeys(keys).build();
+      for (var store : db.connection.pd().stores(false).join()) {
+        var found =
+            db.connection.call(
+                store.getAddress(),
+                RawUndoGrpc.getFindWrittenMethod(),
+                find,
+                Duration.ofMinutes(1));
+        assertThat(found.get().getWrittenList()).containsExactly(keys.getLast());
       }
     }
   }

@@ -73,6 +73,10 @@ public final class WriteTrackers {
     }
   }
 
+  public synchronized boolean has(long id) {
+    return trackers.containsKey(id);
+  }
+
   /// Drops a tracker's keys before `start`.
   public synchronized void narrow(long id, Key start) {
     var entry = trackers.get(id);

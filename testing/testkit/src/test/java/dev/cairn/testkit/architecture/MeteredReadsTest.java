@@ -17,7 +17,7 @@ final class MeteredReadsTest {
           "server.raw.RawImports",
           "server.raw.RawOnlyWriter",
           "server.txn.KvDeleteRange",
-          "server.feature.backup.RawUndoService",
+          "server.feature.backup.ReplicaCatchUp",
           "server.feature.backup.RestoreWrite",
           "server.feature.backup.UndoWrite",
           "server.feature.importer.download.DownloadIngest");

@@ -5,8 +5,6 @@ import dev.cairn.base.bytes.Key;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.base.bytes.MemComparable;
 import dev.cairn.engine.replicated.RawFormat;
-import dev.cairn.engine.replicated.ReadOutcome;
-import dev.cairn.engine.replicated.RegionContext;
 import dev.cairn.engine.replicated.RegionView;
 import dev.cairn.rpc.channel.WireBytes;
 import dev.cairn.server.extension.RequestPaths;
@@ -19,7 +17,6 @@ import dev.cairn.store.Store;
 import dev.cairn.store.tracking.WriteTrackers;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import kvproto.cairnpb.FindWrittenRequest;
@@ -52,8 +49,22 @@ final class RawUndoService extends RawUndoGrpc.RawUndoImplBase {
     if (range == null) {
       UnaryCalls.fail(out, Status.INVALID_ARGUMENT, INVALID_RANGE);
     } else {
-      change(out, trackers -> trackers.start(request.getTracker(), range));
+      serve(out, (store, callback) -> start(store, request.getTracker(), range, callback));
     }
+  }
+
+  /// A replica that lags would take earlier writes for later ones. Its store starts no tracker, and
+  /// so has a gap.
+  private static void start(
+      Store store, long tracker, KeyRange range, ResponseCallback<TrackingResponse> callback) {
+    var _ =
+        ReplicaCatchUp.run(store, range)
+            .thenAccept(isCurrent -> {
+              if (isCurrent) {
+                store.writeTrackers().start(tracker, range);
+              }
+              callback.send(TrackingResponse.getDefaultInstance());
+            });
   }
 
   @Override
@@ -92,17 +103,11 @@ final class RawUndoService extends RawUndoGrpc.RawUndoImplBase {
               .filter(region -> keys.stream().allMatch(region.range()::contains))
               .findAny()
               .ifPresentOrElse(
-                  region ->
-                      store.read(
-                          new RegionContext(region.id(), 0, 0, region.epoch(), 0, true),
-                          read -> respond.accept(isCurrent(read, keys))),
+                  region -> {
+                    var _ = ReplicaCatchUp.read(store, region).thenAccept(respond);
+                  },
                   () -> respond.accept(false));
         });
-  }
-
-  private static boolean isCurrent(ReadOutcome read, List<Key> keys) {
-    return read instanceof ReadOutcome.Granted(var view)
-        && keys.stream().allMatch(view.region().range()::contains);
   }
 
   private static FindWrittenResponse toResponse(
@@ -129,15 +134,28 @@ final class RawUndoService extends RawUndoGrpc.RawUndoImplBase {
     } else if (redirect != null || store == null) {
       callback.send(
           UndoWrite.refusal(redirect != null ? redirect : paths.reads().quota().busyError()));
+    } else if (store.writeTrackers().has(request.getRange().getTracker())) {
+      admit(store, request, callback);
     } else {
-      store.writeTrackers().startLate(request.getRange().getTracker(), range);
-      var keys = WrittenKeys.of(request.getChangesList(), Change::getKey);
-      switch (paths.guard().admit(request.getContext(), keys)) {
-        case WriteGuard.Admitted admitted ->
-            admitted.run(callback, releasing -> submit(store, request, releasing));
-        case WriteGuard.Refused(var reason) -> callback.send(UndoWrite.error(reason));
-        case WriteGuard.NotReady(var error) -> callback.send(UndoWrite.refusal(error));
-      }
+      var _ =
+          ReplicaCatchUp.run(store, range)
+              .thenAccept(isCurrent -> {
+                if (isCurrent) {
+                  store.writeTrackers().startLate(request.getRange().getTracker(), range);
+                }
+                callback.send(UndoWrite.refusal(RestoreLatches.BUSY));
+              });
+    }
+  }
+
+  private void admit(
+      Store store, UndoWriteRequest request, ResponseCallback<UndoWriteResponse> callback) {
+    var keys = WrittenKeys.of(request.getChangesList(), Change::getKey);
+    switch (paths.guard().admit(request.getContext(), keys)) {
+      case WriteGuard.Admitted admitted ->
+          admitted.run(callback, releasing -> submit(store, request, releasing));
+      case WriteGuard.Refused(var reason) -> callback.send(UndoWrite.error(reason));
+      case WriteGuard.NotReady(var error) -> callback.send(UndoWrite.refusal(error));
     }
   }
 
