@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Locks stay in the table until the write is visible in the engine. One per store; thread-safe.
 public final class ConcurrencyManager {
-  private static final int HASHED_LOCKS_MAX = 4;
+  private static final int HASHED_LOCKS_MAX = 16;
 
   private final LockedKeyFilter lockedKeyFilter;
   private final AtomicLong maxTs = new AtomicLong();
@@ -36,8 +36,8 @@ public final class ConcurrencyManager {
   /// The highest request timestamp that may be ahead of PD, or 0.
   private final AtomicLong unconfirmedTs = new AtomicLong();
 
-  /// The first few locks of each command. Most commands have no more, and a hash table is cheapest
-  /// for them; but it never shrinks, and range reads iterate over all of it.
+  /// The first locks of each command. Most commands have no more, and a hash table is cheapest for
+  /// them; but it never shrinks, and range reads iterate over all of it.
   private final ConcurrentHashMap<Key, Entry> hashedLocks = new ConcurrentHashMap<>();
 
   /// The remaining locks of large commands.
