@@ -4,6 +4,7 @@ import dev.cairn.base.config.ConfigSource;
 import dev.cairn.base.env.Env;
 import dev.cairn.base.env.SystemEnv;
 import dev.cairn.base.env.SystemLimits;
+import dev.cairn.base.env.SystemMemory;
 import dev.cairn.cli.log.LogSetup;
 import dev.cairn.cli.terminal.CliCommand;
 import dev.cairn.cli.terminal.Exit;
@@ -110,7 +111,9 @@ public final class StoreCommand extends CliCommand {
         StoreServer.plan(
             TikvDialect.INSTANCE.bind(StoreServerConfig.DEFAULT, withoutEffect, sources));
     var limits = SystemLimits.read();
-    var defaults = new MachineDefaults(limits.cores(), memory, limits.descriptorsMax());
+    var defaults =
+        new MachineDefaults(
+            limits.cores(), SystemMemory.read().totalBytes(), memory, limits.descriptorsMax());
     var effective =
         TikvDialect.INSTANCE.bind(
             defaults.applyTo(StoreServerConfig.DEFAULT), withoutEffect, sources);

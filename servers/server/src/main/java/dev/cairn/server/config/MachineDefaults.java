@@ -13,8 +13,10 @@ import java.util.TreeMap;
 /// process do not use them, and so stay small on any machine.
 ///
 /// @param cores the processors that the JVM may use
+/// @param machineBytes the memory of the machine or container
 /// @param descriptorsMax the process's limit on open files and sockets
-public record MachineDefaults(int cores, MemoryPlan memory, long descriptorsMax) {
+public record MachineDefaults(
+    int cores, long machineBytes, MemoryPlan memory, long descriptorsMax) {
   /// Every thread has a stack and buffers, so a core counts only with this much of the limit.
   private static final long BYTES_PER_CORE = 256L << 20;
 
@@ -39,7 +41,7 @@ public record MachineDefaults(int cores, MemoryPlan memory, long descriptorsMax)
   /// Returns `base` with these defaults.
   public StoreServerConfig applyTo(StoreServerConfig base) {
     var values = new TreeMap<String, String>();
-    values.put("server.grpc-concurrency", threads(2, 2, 16));
+    values.put("server.grpc-concurrency", threads(2, hasTwoOwnCores() ? 2 : 1, 16));
     values.put("raftstore.store-pool-size", threads(4, 1, 4));
     values.put("raftstore.apply-pool-size", threads(4, 1, 8));
     values.put("readpool.max-thread-count", threads(2, 2, 16));
@@ -65,6 +67,12 @@ public record MachineDefaults(int cores, MemoryPlan memory, long descriptorsMax)
             .map(each -> new ConfigSource.Flag("default", each.getKey(), each.getValue()))
             .toList();
     return ConfigBinder.bind(base, ConfigSource.flags(flags));
+  }
+
+  /// With fewer, a second event loop adds no capacity, and both get smaller batches. A store that
+  /// leaves most of the memory to other programs is taken to share the cores with them too.
+  private boolean hasTwoOwnCores() {
+    return cores > 1 && memory.limit() > machineBytes / 2;
   }
 
   private String threads(int coresPerThread, int min, int max) {

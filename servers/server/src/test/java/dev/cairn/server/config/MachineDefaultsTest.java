@@ -23,14 +23,22 @@ final class MachineDefaultsTest {
   }
 
   private static StoreServerConfig config(int cores, long limitMib, long descriptors) {
-    return new MachineDefaults(cores, plan(limitMib), descriptors)
+    return new MachineDefaults(cores, (limitMib << 20) * 4 / 3, plan(limitMib), descriptors)
         .applyTo(StoreServerConfig.DEFAULT);
   }
 
   @ParameterizedTest
-  @CsvSource({"1, 600", "2, 1024"})
+  @CsvSource({"2, 600", "2, 1024"})
   void aSmallMachineKeepsTheSmallDefaults(int cores, long limitMib) {
     assertThat(config(cores, limitMib, 1024)).isEqualTo(StoreServerConfig.DEFAULT);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 5, 1", "2, 5, 2", "2, 8, 1", "3, 24, 1", "4, 24, 2", "16, 64, 8"})
+  void aStoreWithoutTwoCoresOfItsOwnHasOneEventLoop(int cores, long machineGib, int loops) {
+    var defaults = new MachineDefaults(cores, machineGib << 30, plan(4096), MANY_DESCRIPTORS);
+    assertThat(defaults.applyTo(StoreServerConfig.DEFAULT).server().grpcConcurrency())
+        .isEqualTo(loops);
   }
 
   @ParameterizedTest

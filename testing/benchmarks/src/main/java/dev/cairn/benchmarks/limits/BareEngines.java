@@ -71,7 +71,8 @@ public final class BareEngines {
         MemoryPlan.of(
             limit, new SystemMemory(limit.bytes(), jvm.heapMib() << 20, jvm.directMib() << 20));
     var machine = SystemLimits.read();
-    var defaults = new MachineDefaults(machine.cores(), plan, machine.descriptorsMax());
+    var defaults =
+        new MachineDefaults(machine.cores(), limit.bytes(), plan, machine.descriptorsMax());
     var store = EngineConfigs.engine(defaults.applyTo(StoreServerConfig.DEFAULT), plan);
     return new RocksOptions(
         true,
