@@ -41,6 +41,7 @@ final class HeapSizer {
   private static final Runtime.Version JDK_MIN = Runtime.Version.parse("25.0.3");
 
   private final LongSupplier survivingBytes;
+  private final LongSupplier oldBytes;
   private final LongSupplier collections;
   private final LongConsumer setLimit;
   private final long roomBytes;
@@ -50,13 +51,16 @@ final class HeapSizer {
   private double collectionRate;
   private double scale = 1;
 
+  /// @param oldBytes the part of `survivingBytes` that is in the old generation
   HeapSizer(
       LongSupplier survivingBytes,
+      LongSupplier oldBytes,
       LongSupplier collections,
       LongConsumer setLimit,
       int cores,
       long heapBytesMax) {
     this.survivingBytes = survivingBytes;
+    this.oldBytes = oldBytes;
     this.collections = collections;
     this.lastCollections = collections.getAsLong();
     this.setLimit = setLimit;
@@ -83,9 +87,11 @@ final class HeapSizer {
         ManagementFactory.getGarbageCollectorMXBeans().stream()
             .filter(collector -> collector.getName().endsWith("Cycles"))
             .toList();
+    var oldPools = pools.stream().filter(pool -> pool.getName().contains("Old")).toList();
     var sizer =
         new HeapSizer(
             () -> pools.stream().mapToLong(HeapSizer::usedAfterCollection).sum(),
+            () -> oldPools.stream().mapToLong(HeapSizer::usedAfterCollection).sum(),
             () -> cycles.stream().mapToLong(GarbageCollectorMXBean::getCollectionCount).sum(),
             bytes -> jvm.setVMOption(SOFT_LIMIT, Long.toString(bytes)),
             Runtime.getRuntime().availableProcessors(),
@@ -108,7 +114,9 @@ final class HeapSizer {
       scale = Math.max(scale * SCALE_DECAY, 1);
     }
     long surviving = survivingBytes.getAsLong();
-    long room = Math.max((long) (roomBytes * scale), surviving / 2);
+    // Shenandoah holds only the young generation against the limit.
+    long scaledRoom = (long) (roomBytes * scale);
+    long room = Math.max(scaledRoom - oldBytes.getAsLong(), surviving / 2);
     long wanted = Math.min(surviving + room, heapBytesMax);
     boolean isLargeChange = Math.abs(wanted - limitBytes) > room / 2;
     if (isLargeChange || (wanted == heapBytesMax && wanted != limitBytes)) {

@@ -9,10 +9,12 @@ import org.junit.jupiter.api.Test;
 final class HeapSizerTest {
   private final List<Long> limitsMib = new ArrayList<>();
   private long survivingMib;
+  private long oldMib;
   private long collections;
   private final HeapSizer sizer =
       new HeapSizer(
           () -> survivingMib << 20,
+          () -> oldMib << 20,
           () -> collections,
           bytes -> limitsMib.add(bytes >> 20),
           2,
@@ -29,6 +31,15 @@ final class HeapSizerTest {
   void theLimitFollowsLargeChangesInBothDirections() {
     survive(40, 50, 30, 400, 420, 40);
     assertThat(limitsMib).containsExactly(168L, 600L, 168L);
+  }
+
+  @Test
+  void theOldGenerationAddsNoRoomForNewObjects() {
+    oldMib = 60;
+    survive(80);
+    oldMib = 380;
+    survive(400);
+    assertThat(limitsMib).containsExactly(148L, 600L);
   }
 
   @Test
