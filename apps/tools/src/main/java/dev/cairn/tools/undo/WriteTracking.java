@@ -11,6 +11,7 @@ import dev.cairn.rpc.placement.PdClient;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -18,6 +19,7 @@ import java.util.concurrent.Future;
 import kvproto.cairnpb.FindWrittenRequest;
 import kvproto.cairnpb.RawUndoGrpc;
 import kvproto.cairnpb.TrackedRange;
+import kvproto.metapb.Store;
 
 /// Makes all stores track which raw keys of a range are written. The trackers outlive the command,
 /// so they also cover the time until an interrupted undo is continued. Blocking.
@@ -32,20 +34,26 @@ public record WriteTracking(ClusterConnection cluster, long id, KeyRange stored)
   /// @param isComplete whether no other of the requested keys was written
   record Written(Set<ByteString> keys, boolean isComplete) {}
 
-  /// A store that is down is left out. It reports a gap if it later leads a Region of the range.
+  /// A store that is down is left out. So is one that lags, which would take earlier writes for
+  /// later ones. Either reports a gap if it later leads a Region of the range.
   public void start() {
-    for (var call : await(callAll(RawUndoGrpc.getStartTrackingMethod(), range()))) {
-      if (call.state() == Future.State.FAILED) {
-        var status = Status.fromThrowable(call.exceptionNow());
-        if (status.getCode() == Status.Code.UNIMPLEMENTED) {
-          throw new CairnException(
-              ErrorCode.REQUEST_FAILED,
-              "a store of the previous release cannot tell which raw keys are written during an"
-                  + " undo; upgrade all stores first",
-              call.exceptionNow());
-        }
+    var stores = addresses();
+    var catchUps = await(call(stores, RawUndoGrpc.getCatchUpMethod(), range()));
+    var current = new ArrayList<String>();
+    for (int i = 0; i < stores.size(); i++) {
+      var call = catchUps.get(i);
+      if (call.state() == Future.State.SUCCESS && call.resultNow().getIsCurrent()) {
+        current.add(stores.get(i));
+      } else if (call.state() == Future.State.FAILED
+          && Status.fromThrowable(call.exceptionNow()).getCode() == Status.Code.UNIMPLEMENTED) {
+        throw new CairnException(
+            ErrorCode.REQUEST_FAILED,
+            "a store of the previous release cannot tell which raw keys are written during an"
+                + " undo; upgrade all stores first",
+            call.exceptionNow());
       }
     }
+    var _ = await(call(current, RawUndoGrpc.getStartTrackingMethod(), range()));
   }
 
   /// Lets the stores forget the keys before `start`, without waiting for them.
@@ -86,9 +94,16 @@ public record WriteTracking(ClusterConnection cluster, long id, KeyRange stored)
   }
 
   private <Q, R> List<ListenableFuture<R>> callAll(MethodDescriptor<Q, R> method, Q request) {
-    return PdClient.await(cluster.pd().stores(false)).stream()
-        .map(store -> cluster.call(store.getAddress(), method, request, WAIT_MAX))
-        .toList();
+    return call(addresses(), method, request);
+  }
+
+  private <Q, R> List<ListenableFuture<R>> call(
+      List<String> addresses, MethodDescriptor<Q, R> method, Q request) {
+    return addresses.stream().map(store -> cluster.call(store, method, request, WAIT_MAX)).toList();
+  }
+
+  private List<String> addresses() {
+    return PdClient.await(cluster.pd().stores(false)).stream().map(Store::getAddress).toList();
   }
 
   private static <R> List<ListenableFuture<R>> await(List<ListenableFuture<R>> calls) {

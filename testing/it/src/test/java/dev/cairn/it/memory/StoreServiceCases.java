@@ -178,6 +178,7 @@ record StoreServiceCases(Catalog catalog, TikvCases tikv, GrpcCaller store, Data
   private void addUndo() {
     var undo = catalog.service(store, "cairnpb.RawUndo");
     var everything = TrackedRange.newBuilder().setTracker(1).build();
+    undo.add("CatchUp", "everything", everything::toBuilder);
     undo.add("StartTracking", "everything", everything::toBuilder);
     undo.add(
         "FindWritten",

@@ -19,6 +19,7 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import kvproto.cairnpb.CatchUpResponse;
 import kvproto.cairnpb.FindWrittenRequest;
 import kvproto.cairnpb.FindWrittenResponse;
 import kvproto.cairnpb.RawUndoGrpc;
@@ -44,27 +45,30 @@ final class RawUndoService extends RawUndoGrpc.RawUndoImplBase {
   }
 
   @Override
+  public void catchUp(TrackedRange request, StreamObserver<CatchUpResponse> out) {
+    var range = toRange(request);
+    if (range == null) {
+      UnaryCalls.fail(out, Status.INVALID_ARGUMENT, INVALID_RANGE);
+      return;
+    }
+    serve(
+        out,
+        (store, callback) -> {
+          var _ =
+              ReplicaCatchUp.run(store, range)
+                  .thenApply(CatchUpResponse.newBuilder()::setIsCurrent)
+                  .thenAccept(response -> callback.send(response.build()));
+        });
+  }
+
+  @Override
   public void startTracking(TrackedRange request, StreamObserver<TrackingResponse> out) {
     var range = toRange(request);
     if (range == null) {
       UnaryCalls.fail(out, Status.INVALID_ARGUMENT, INVALID_RANGE);
     } else {
-      serve(out, (store, callback) -> start(store, request.getTracker(), range, callback));
+      change(out, trackers -> trackers.start(request.getTracker(), range));
     }
-  }
-
-  /// A replica that lags would take earlier writes for later ones. Its store starts no tracker, and
-  /// so has a gap.
-  private static void start(
-      Store store, long tracker, KeyRange range, ResponseCallback<TrackingResponse> callback) {
-    var _ =
-        ReplicaCatchUp.run(store, range)
-            .thenAccept(isCurrent -> {
-              if (isCurrent) {
-                store.writeTrackers().start(tracker, range);
-              }
-              callback.send(TrackingResponse.getDefaultInstance());
-            });
   }
 
   @Override
@@ -137,12 +141,11 @@ final class RawUndoService extends RawUndoGrpc.RawUndoImplBase {
     } else if (store.writeTrackers().has(request.getRange().getTracker())) {
       admit(store, request, callback);
     } else {
+      // After the time limit too, since a Region without a quorum must not stop the others.
       var _ =
           ReplicaCatchUp.run(store, range)
-              .thenAccept(isCurrent -> {
-                if (isCurrent) {
-                  store.writeTrackers().startLate(request.getRange().getTracker(), range);
-                }
+              .thenRun(() -> {
+                store.writeTrackers().startLate(request.getRange().getTracker(), range);
                 callback.send(UndoWrite.refusal(RestoreLatches.BUSY));
               });
     }

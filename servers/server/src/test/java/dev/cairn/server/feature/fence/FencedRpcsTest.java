@@ -52,7 +52,8 @@ final class FencedRpcsTest {
       Map.ofEntries(
           Map.entry("tikvpb.Tikv", "BatchCommands Raft BatchRaft Snapshot"),
           Map.entry("cairnpb.Restore", "Describe Checksum SyncSafePoints"),
-          Map.entry("cairnpb.RawUndo", "StartTracking NarrowTracking StopTracking FindWritten"),
+          Map.entry(
+              "cairnpb.RawUndo", "CatchUp StartTracking NarrowTracking StopTracking FindWritten"),
           Map.entry("cairnpb.Records", "Check"),
           Map.entry("cairnpb.StoreFences", "SyncFences"),
           Map.entry("cairnpb.StoreClients", "PrepareAbort SyncBlocks"),
