@@ -4,6 +4,7 @@ import static dev.cairn.cli.terminal.Exit.FAILED;
 import static dev.cairn.cli.terminal.Exit.OK;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.util.concurrent.Futures;
 import com.google.protobuf.ByteString;
 import dev.cairn.base.bytes.KeyRange;
 import dev.cairn.client.ApiVersion;
@@ -40,7 +41,7 @@ final class RawUndoFailoverTest {
   }
 
   @Test
-  void followersDoNotTrackWritesFromBeforeTheStart() throws Exception {
+  void followersDoNotTrackWritesFromBeforeTheStart() {
     var codec = new KeyCodec(ByteString.copyFromUtf8("r\0\0\0"), true, 0, 0);
     for (int id = 1; id <= 5; id++) {
       put("early" + id, "v");
@@ -60,7 +61,7 @@ final class RawUndoFailoverTest {
                 RawUndoGrpc.getFindWrittenMethod(),
                 find,
                 Duration.ofMinutes(1));
-        assertThat(found.get().getWrittenList()).containsExactly(keys.getLast());
+        assertThat(Futures.getUnchecked(found).getWrittenList()).containsExactly(keys.getLast());
       }
     }
   }
